@@ -231,7 +231,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: vsd, instance: a, severity: page}
             exp_annotations:
-              summary: "The metadata journal cannot be written, so no upload is reported as stored."
+              summary: "The metadata journal cannot be written, so an only voter reports no upload as stored."
               runbook: "`vsctl doctor` says what is wrong with the disks."
   - interval: 1m
     input_series:

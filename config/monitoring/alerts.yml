@@ -154,7 +154,7 @@ groups:
         for: 10m
         labels: {severity: page}
         annotations:
-          summary: "The metadata journal cannot be written, so no upload is reported as stored."
+          summary: "The metadata journal cannot be written, so an only voter reports no upload as stored."
           runbook: "`vsctl doctor` says what is wrong with the disks."
       - alert: VsdTierDown
         expr: max by (job, tier) (vsd_tier_up) == 0

@@ -7,6 +7,7 @@ mod compatibility;
 mod consensus;
 mod disks;
 mod events;
+mod extract;
 mod formats;
 mod gateway;
 mod journal;

@@ -22,7 +22,7 @@ use crate::{
         admin_token,
         background::{log_file, start, status, stop},
         config_flags::{ConfigFlags, host_port},
-        fsck, healthcheck, init, inspect, lost_key, new_key, recover, serve, snapshot,
+        extract, fsck, healthcheck, init, inspect, lost_key, new_key, recover, serve, snapshot,
         stopped_node::NodeArgs,
     },
     dev,
@@ -128,6 +128,14 @@ enum Command {
                             vsd recover --force-new-cluster --data-dir /srv/v"
     )]
     Recover(recover::RecoverArgs),
+    /// Write the videos in chunk directories as files; needs no node.
+    #[command(
+        after_help = "It only reads the directories. Run it again to resume. Exits with 9 unless every\n\
+                            video was written whole. `vsctl upload -r OUT` adds the videos to a library.\n\n\
+                            Examples:\n  vsd extract /mnt/a/chunks /mnt/b/chunks --to /media/usb/videos\n  \
+                            vsd extract /mnt/a/chunks --key-file v.key --to videos --dry-run"
+    )]
+    Extract(extract::ExtractArgs),
     /// Print a completion script for your shell.
     #[command(
         after_help = "Examples:\n  vsd completions zsh > ~/.zfunc/_vsd\n  vsd completions fish | source"
@@ -224,6 +232,7 @@ const GUESSES: &[Guess] = &[
     ("--dir --data", "try `--data-dir DIR`"),
     ("-v --verbose --debug --log-level", "try `--set log.level=debug`"),
     ("version", "try `vsd --version`"),
+    ("export salvage rescue dump", "try `vsd extract DIR --to OUT`"),
     ("check verify", "try `vsd fsck`, or `vsd check-config`"),
     ("install enable service", "to start at boot, install the systemd unit: see `man vsd`"),
     ("leader raft quorum members nodes cluster", "try `vsctl cluster status`"),
@@ -278,6 +287,7 @@ pub fn main() -> ExitCode {
         Command::Fsck(args) => fsck::main(&args),
         Command::Inspect(command) => inspect::main(&command).map(|()| Exit::Ok),
         Command::Snapshot(command) => snapshot::main(&command).map(|()| Exit::Ok),
+        Command::Extract(args) => extract::main(&args).map(|()| Exit::Ok),
         Command::Recover(args) => recover::main(&args).map(|()| Exit::Ok),
     };
 

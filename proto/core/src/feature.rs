@@ -105,6 +105,9 @@ pub enum Feature {
     PinAttempts,
     /// The erasure schemes 2+1, 2+2 and 3+1, and replicated parts in an erasure-coded asset.
     NarrowStripes,
+    /// Audit entries name their targets, and the library remembers what each recovery may have lost, when a snapshot was
+    /// saved, and which notifiers a restore could not bring back.
+    RecoveryNotes,
 }
 
 impl Feature {
@@ -159,7 +162,8 @@ impl Feature {
             | Self::TrashedFiles
             | Self::PrivatePhones
             | Self::PinAttempts
-            | Self::NarrowStripes => 25,
+            | Self::NarrowStripes
+            | Self::RecoveryNotes => 25,
         }
     }
 

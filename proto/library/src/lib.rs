@@ -23,3 +23,9 @@ pub const SOURCE_TAG: &str = "source";
 pub const SOURCE_ID_TAG: &str = "source-id";
 /// The tag for the id of its channel there, which stays when the channel gets another name.
 pub const CHANNEL_ID_TAG: &str = "channel-id";
+
+/// Whether yt-dlp has taken a video from a page, a feed or a file of a site that it does not know.
+#[must_use]
+pub fn is_plain_site(site: &str) -> bool {
+    matches!(site, "generic" | "html5mediaembed")
+}

@@ -67,6 +67,7 @@ const CASES: &[(&str, &str, End)] = &[
         "vsctl node token > join.token; cp join.token file",
         End::Succeeds,
     ),
+    ("vsd extract", "mkdir stopped && cp -r $DATA_DIR/chunks stopped", End::Succeeds),
     ("vsd fsck", STOPPED, End::Succeeds),
     ("vsd inspect superblock", "tar xzf $FIXTURE && cp n1/chunks/00000001.vsb file", End::Succeeds),
     (
@@ -438,6 +439,7 @@ macro_rules! test_pages {
 
 test_pages! {
     readme: "README.md",
+    extract: "man/guide/operate/extract.md",
     first_backup: "man/guide/start/first-backup.md",
     first_library: "man/guide/start/first-library.md",
     household: "man/guide/start/household.md",

@@ -37,6 +37,22 @@ pub fn replace_disk(node: &Node, number: usize) {
     replaced.and_then(|()| fs::write(path.join("dir.new"), "")).expect("the folder is replaced");
 }
 
+/// Takes a disk of a stopped node away, and leaves its empty mount point.
+pub fn unmount(node: &Node, number: usize) {
+    let path = disk_path(node, number);
+    let unmounted =
+        fs::rename(&path, path.with_extension("away")).and_then(|()| fs::create_dir(&path));
+    unmounted.expect("the folder is moved");
+}
+
+/// Brings back a disk that was [unmounted](unmount).
+pub fn mount(node: &Node, number: usize) {
+    let path = disk_path(node, number);
+    let mounted =
+        fs::remove_dir_all(&path).and_then(|()| fs::rename(path.with_extension("away"), &path));
+    mounted.expect("the folder is moved");
+}
+
 /// Flips a bit of the copy that a row of `vsctl chunk ls` describes, on whichever disk it is.
 pub fn flip_bit_on_disk(tools: &Tools, chunk: &Value) {
     let disk = poll_slowly("the report of the disks", || {

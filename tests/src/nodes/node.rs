@@ -73,6 +73,17 @@ impl Node {
         node
     }
 
+    /// [`start`](Self::start) with so many [data disks](super::data_disks).
+    #[must_use]
+    pub fn start_with_disks(count: usize, settings: &[&str]) -> Self {
+        let root = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
+        let mut node =
+            Self::in_folder(root.path().to_owned(), Some(root), FirstStart::Bootstrap, settings);
+        super::data_disks::use_disks(&mut node, 0..count);
+        node.start_at(Ipv4Addr::LOCALHOST, |_| ());
+        node
+    }
+
     /// [`start`](Self::start) with a proxy that the node advertises, and tools that use it.
     #[must_use]
     pub fn start_behind_proxy() -> (Self, Proxy, Tools) {
@@ -234,6 +245,13 @@ impl Node {
     /// Runs `vsd` with these arguments and the configuration of this node, until it ends.
     pub fn vsd(&self, args: &[&str]) -> program::Output {
         program::run(&mut self.vsd_command(args))
+    }
+
+    /// Runs `vsd recover --from-disks` with these flags and the settings of this node.
+    pub fn recover(&self, flags: &[&str]) -> program::Output {
+        let mut args = [&["recover", "--from-disks"], flags].concat();
+        args.extend(self.settings.iter().flat_map(|setting| ["--set", setting]));
+        program::vsd(&args, &self.data_dir())
     }
 
     /// Runs another build of `vsd` from the next start on.

@@ -61,6 +61,24 @@ fn the_scheduled_backup_heals_only_what_is_damaged() {
     assert_eq!(Vec::from_iter(tools.ls(&[]).iter().map(|video| text(&video["title"]))), ["Newer"]);
 }
 
+#[test]
+fn a_backup_heals_a_video_in_the_trash_and_leaves_it_there() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let video = store(tools, 1);
+    must(tools, "backup create backup");
+    damage(&node, &video.id, &["v0"]);
+    must(tools, &format!("rm {}", video.id));
+
+    poll_slowly("the healing", || {
+        vsctl(tools, "backup create backup --heal");
+        (doctor_check(tools, "damaged-copies")["status"] == "ok").then_some(())
+    });
+    assert_eq!(tools.show(&video.id)["status"], "trashed");
+    must(tools, &format!("video restore {}", video.id));
+    video.assert_downloads(tools, &[]);
+}
+
 /// Tries to repair a video with bytes that are not its own, which no command does.
 fn refusal_of_other_bytes(library: &Library, tools: &Tools, video: &str) -> String {
     let bearer: AsciiMetadataValue =

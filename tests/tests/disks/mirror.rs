@@ -7,7 +7,6 @@ use serde_json::Value;
 use tempfile::TempDir;
 use vs_tests::{
     Mount, Node, Tools,
-    claim::free_port,
     data_disks::{disk_path, flip_bit_on_disk, replace_disk, use_disks},
     http,
     line::{must, text, vsctl},
@@ -21,16 +20,6 @@ use vs_tests::{
 use crate::recovery::support::{doctor_check, store};
 
 const ANY_DISK: &str = "survive the loss of any one disk";
-
-fn start_with_disks(count: usize, settings: &[&str]) -> (TempDir, Node, Tools) {
-    let root = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
-    let mut node = Node::at(root.path().to_owned(), &format!("127.0.0.1:{}", free_port()));
-    use_disks(&mut node, 0..count);
-    settings.iter().for_each(|setting| node.add_setting(setting));
-    node.restart();
-    let tools = node.tools().clone();
-    (root, node, tools)
-}
 
 fn await_status(tools: &Tools, words: &str) {
     poll_none_slowly(|| {
@@ -55,8 +44,9 @@ fn any_one_disk_may_die_with_the_system() {
     let keys = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
     let key = keys.path().join("key");
     program::run(program::bare(program::path("vsd")).arg("new-key").arg(&key)).ok();
-    let (_root, mut node, tools) =
-        start_with_disks(2, &["storage.copies=2", &format!("storage.key_file={}", key.display())]);
+    let key_setting = format!("storage.key_file={}", key.display());
+    let mut node = Node::start_with_disks(2, &["storage.copies=2", &key_setting]);
+    let tools = node.tools().clone();
     must(&tools, "cluster secure --yes");
     let video = store(&tools, 1);
 
@@ -82,7 +72,8 @@ fn any_one_disk_may_die_with_the_system() {
 
 #[test]
 fn a_plain_library_becomes_a_mirror_that_changes_its_disks() {
-    let (_root, mut node, tools) = start_with_disks(3, &[]);
+    let mut node = Node::start_with_disks(3, &[]);
+    let tools = node.tools().clone();
     let videos = [1, 2].map(|number| store(&tools, number));
     let disks = await_disks(&tools, |disks| sum(disks, "sole_videos") == 2);
     let named: Vec<_> =

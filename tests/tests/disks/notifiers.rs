@@ -73,3 +73,21 @@ fn damage_is_announced_once_at_each_end() {
     node.kill();
     program::run(program::bare("grep").args(["-r", "hidden-topic"]).arg(node.data_dir())).exits(1);
 }
+
+#[test]
+fn a_restore_names_the_notifiers_that_its_backup_could_not_keep() {
+    let receiver = Receiver::start(None);
+    let old = Node::start(&[]);
+    store(old.tools(), 1);
+    must(old.tools(), &format!("notify add {}/hidden-topic --name phone", receiver.url));
+    must(old.tools(), "backup create backup");
+    old.shell("grep -rq hidden-topic backup").exits(1);
+
+    let new = Node::start(&[]);
+    let tools = new.tools();
+    let is_named = || vsctl(tools, "status").to_string().contains("notifier phone");
+    must(tools, &format!("backup restore {}/backup --yes", old.tools().home().display()));
+    assert!(is_named());
+    must(tools, &format!("notify add {}/other-topic --name phone", receiver.url));
+    assert!(!is_named());
+}

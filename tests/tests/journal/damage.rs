@@ -8,10 +8,13 @@ use vs_tests::{
     program::vsd,
     random::Rng,
     secured::Library,
-    system_disk::{Image, files_of, flip_any_bit, follow_hint, start_by_hint},
+    system_disk::{Image, files_of, flip_any_bit, follow_hint, start_by_hint, wipe},
 };
 
-use crate::recovery::support::store;
+use crate::{
+    extract::support::files_in,
+    recovery::support::{doctor_check, store},
+};
 
 /// Damages each chosen file in turn, starting from the same stopped node.
 fn damage_each(rounds: usize, mut rng: Rng, is_chosen: impl Fn(&str) -> bool) {
@@ -73,4 +76,33 @@ fn without_a_journal_the_state_stands_in_for_a_damaged_log() {
     assert!(node.data_dir().join("meta.before-recovery/raft/CURRENT").exists());
     node.restart();
     video.assert_downloads(node.tools(), &[]);
+}
+
+/// JRN-4
+#[test]
+fn a_rehearsal_and_doctor_find_a_damaged_journal_and_its_twin_recovers_everything() {
+    let mut node = Node::start(&[]);
+    let tools = &node.tools().clone();
+    let videos = [1, 2].map(|number| store(tools, number));
+    let chunks = node.data_dir().join("chunks");
+    let damage_journal = |rng: &mut Rng| {
+        let mut journals = files_in(&chunks);
+        journals.retain(|file| file.extension().is_some_and(|it| it == "vsj"));
+        journals.retain(|file| !file.to_string_lossy().contains("twin"));
+        flip_any_bit(journals.last().expect("there is a journal"), rng);
+    };
+
+    let mut rng = Rng::seeded(3);
+    assert_eq!(doctor_check(tools, "journal")["status"], "ok");
+    damage_journal(&mut rng);
+    assert_eq!(doctor_check(tools, "journal")["status"], "warning");
+
+    node.stop(Signal::SIGTERM);
+    node.recover(&["--dry-run"]).ok().says(&["the journal alone recovers 2 videos"]);
+    damage_journal(&mut rng);
+    node.recover(&["--dry-run"]).exits_nonzero().says(&["recovers 2 videos", "journal is damaged"]);
+
+    wipe(&node);
+    start_by_hint(&mut node);
+    videos.iter().for_each(|video| video.assert_downloads(tools, &[]));
 }

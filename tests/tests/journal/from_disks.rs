@@ -207,6 +207,7 @@ fn a_snapshot_takes_over_disks_that_are_newer_than_it() {
     // The snapshot knows neither the third disk nor the next incarnation.
     node.wipe();
     node.add_setting(&disks.setting(3));
+    fs::write(disks.dirs[2].join("dir.new"), "").expect("the folder is marked as new");
     assert!(start_by_hint(&mut node).is_some());
     let lost_asset = tools.show(&store(tools, 2).id)["asset"].as_u64();
     node.wipe();
@@ -226,7 +227,7 @@ fn a_snapshot_takes_over_disks_that_are_newer_than_it() {
 fn a_node_with_other_voters_is_sent_back_to_them() {
     let mut cluster = Cluster::start(3, &[]);
     let video = store(cluster.tools(0), 1);
-    cluster.node(0).await_metric("vsd_journal_copies", |copies| copies == 0.0);
+    cluster.node(0).await_metric("vsd_journal_copies", |copies| copies == 1.0);
     cluster.node_mut(0).stop(Signal::SIGTERM);
     let _ = cluster.await_leader_among(&[1, 2]);
 

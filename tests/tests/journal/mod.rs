@@ -2,5 +2,6 @@
 
 mod damage;
 mod from_disks;
+mod given_up;
 mod rollback;
 mod two_machines;

@@ -1,6 +1,6 @@
 //! Compares the library with the model.
 
-use std::{collections::BTreeSet, fs, thread};
+use std::{collections::BTreeSet, fs, path::PathBuf, thread};
 
 use serde_json::{Value, json};
 use vs_tests::{
@@ -14,6 +14,7 @@ use super::{
     model::{Details, Media, Video},
     owner::Owner,
 };
+use crate::extract::support::{checksums_in, extract, files_in};
 
 /// How `vsctl show` says that subtitles or a poster are gone.
 const TRACKS_LOST: &str = "could not be read when the video was repaired";
@@ -134,6 +135,31 @@ impl Owner {
     #[track_caller]
     fn read(&self, id: &str, track: &str) -> Vec<u8> {
         self.ask(&format!("download {id} - --track {track}")).ok().into_inner().stdout
+    }
+
+    /// Stops all machines, and requires that their data disks alone give back the videos that are not in a tier.
+    pub(super) fn check_extraction(&mut self) {
+        let mut videos = self.videos.clone();
+        videos.retain(|id, _| self.show(id)["scheme"] != "tier:cold");
+        let out = self.home.path().join("extracted");
+        let output = extract(&self.machines.shelve_disks(), &out, &[]);
+
+        let files = files_in(&out);
+        let checksums = checksums_in(&out);
+        let is_mp4 = |file: &&PathBuf| file.extension().is_some_and(|it| it == "mp4");
+        for (id, video) in &videos {
+            let has_media = match &video.media {
+                Media::Original { sha256, .. } => checksums.contains(sha256),
+                Media::Tracks { pictures_md5: expected } => {
+                    files.iter().filter(is_mp4).any(|file| pictures_md5(file) == *expected)
+                }
+            };
+
+            // Nobody has read a video in the trash since the last disaster, but a loss has to be named.
+            let is_named = video.is_trashed && output.err.contains(&id[..8]);
+            let is_whole = has_media && video.sidecars.is_subset(&checksums);
+            assert!(is_whole || is_named, "{id} was not extracted: {output}");
+        }
     }
 
     /// Stops as many machines as the videos are said to survive, and reads the videos. No alarm is

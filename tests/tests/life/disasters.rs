@@ -24,6 +24,8 @@ pub(super) enum Disaster {
     LostSystemDisk,
     OldImage,
     DamagedFile,
+    ReturningDisk,
+    Fork,
 }
 
 impl Owner {
@@ -37,6 +39,9 @@ impl Owner {
             Disaster::LostSystemDisk if self.has_sole_voter() => self.lose_system_disk(),
             Disaster::OldImage if self.has_sole_voter() => self.restore_old_image(),
             Disaster::DamagedFile if self.has_sole_voter() => self.damage_any_file(),
+            Disaster::ReturningDisk if self.has_lone_mirror() => self.recover_without_newer_disks(),
+            Disaster::Fork if self.has_lone_mirror() => self.fork_history(),
+            Disaster::ReturningDisk | Disaster::Fork => return self.suffer(Disaster::OldImage),
             Disaster::LostSystemDisk | Disaster::OldImage | Disaster::DamagedFile => {
                 return self.suffer(Disaster::LostMachines);
             }

@@ -10,7 +10,7 @@ use serde_json::Value;
 use vs_tests::{
     FirstStart, Node, Tools,
     claim::free_port,
-    data_disks::use_disks,
+    data_disks::{disk_path, use_disks},
     line::{must, vsctl},
     program::vsd,
     secured::log_in,
@@ -122,6 +122,19 @@ impl Machines {
             let has_row = |addr: &String| rows.iter().any(|row| row["addr"] == *addr && is_up(row));
             self.addresses().iter().all(has_row).then_some(())
         });
+    }
+
+    /// Stops all machines, and returns their chunk directories.
+    pub(super) fn shelve_disks(&mut self) -> Vec<PathBuf> {
+        let mut dirs = Vec::new();
+        for node in &mut self.nodes {
+            node.kill();
+            match self.disks.count {
+                1 => dirs.push(node.data_dir().join("chunks")),
+                count => dirs.extend((0..count).map(|disk| disk_path(node, disk))),
+            }
+        }
+        dirs
     }
 
     fn new_machine(&mut self) -> Node {

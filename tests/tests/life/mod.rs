@@ -9,6 +9,7 @@ mod check;
 mod disasters;
 mod files;
 mod hints;
+mod histories;
 mod machines;
 mod model;
 mod owner;

@@ -48,8 +48,17 @@ const OTHER_ACTS: [Act; 19] = [
     BackUp,
     Snapshot,
 ];
-const DISASTERS: [Disaster; 7] =
-    [LostMachines, FlippedBits, LostMetadata, Fire, LostSystemDisk, OldImage, DamagedFile];
+const DISASTERS: [Disaster; 9] = [
+    LostMachines,
+    FlippedBits,
+    LostMetadata,
+    Fire,
+    LostSystemDisk,
+    OldImage,
+    DamagedFile,
+    ReturningDisk,
+    Fork,
+];
 
 #[derive(Clone, Copy, Debug)]
 enum Step {
@@ -122,6 +131,7 @@ fn take_steps(owner: &mut Owner, seed: u64, steps: Vec<Step>) {
             }
         }
     }
+    owner.check_extraction();
 }
 
 /// In this life, one machine loses its metadata while the backup is newer than the snapshot. That
@@ -134,6 +144,16 @@ fn a_short_life_loses_nothing() {
     let mut steps = Vec::from(acts.map(Step::Act));
     steps.extend([LostMetadata, OldImage].map(Step::Disaster));
     take_steps(&mut Owner::new(Rng::seeded(seed), 1, Disks::ONE), seed, steps);
+}
+
+/// In this life, the disks of a mirror come and go.
+#[test]
+fn a_life_with_two_histories_loses_nothing() {
+    let seed = 4;
+    let mut steps = Vec::from([Upload(ClipKind::Plain), BackUp].map(Step::Act));
+    steps.extend([ReturningDisk, Fork].map(Step::Disaster));
+    let disks = Disks { count: 2, is_mirrored: true };
+    take_steps(&mut Owner::new(Rng::seeded(seed), 1, disks), seed, steps);
 }
 
 /// `VS_LIFE_SEEDS=7..8` chooses the seeds, and `VS_LIFE_MINUTES` ends the run earlier.

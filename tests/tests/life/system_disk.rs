@@ -56,8 +56,13 @@ impl Owner {
     }
 
     /// Starts the first machine, and does what it and its recovery ask for.
-    fn start_first_machine(&mut self) {
+    pub(super) fn start_first_machine(&mut self) {
         let hints = start_by_hint(&mut self.machines.nodes[0]).map(|it| it.err).unwrap_or_default();
+        self.follow_recovery(&hints);
+    }
+
+    /// Does what a recovery has asked for, once its machine runs.
+    pub(super) fn follow_recovery(&mut self, hints: &str) {
         if hints.contains("--join") {
             for mut other in self.machines.nodes.split_off(1) {
                 other.stop(Signal::SIGTERM);

@@ -104,12 +104,14 @@ fn doctor(tools: &Tools, flags: &[&str]) -> BTreeMap<String, String> {
     );
     for row in rows {
         assert!(
-            ["ok", "warning", "failed"].contains(&text(&row["status"])) && row["detail"] != "",
+            ["ok", "unknown", "warning", "failed"].contains(&text(&row["status"]))
+                && row["detail"] != "",
             "{row}"
         );
-        assert_eq!(row["remedy"].is_string(), row["status"] != "ok", "{row}");
+        let is_problem = row["status"] == "warning" || row["status"] == "failed";
+        assert_eq!(row["remedy"].is_string(), is_problem, "{row}");
         let status = checks.entry(text(&row["check"]).to_owned()).or_insert("ok".to_owned());
-        if status == "ok" {
+        if status == "ok" || (status == "unknown" && is_problem) {
             text(&row["status"]).clone_into(status);
         }
     }
@@ -536,4 +538,45 @@ fn only_the_requests_of_clients_count_for_the_service_levels() {
         http::ask(node.addr(), method, path, &[], &[]).expect("it answers");
     }
     assert_eq!(counts(), [prompt + 2.0, long + 1.0]);
+}
+
+#[test]
+fn other_users_cannot_enter_the_metadata_or_the_spool_even_of_an_old_library() {
+    let mut node = Node::start(&[]);
+    let folders = ["meta", "spool"].map(|name| node.data_dir().join(name));
+    let modes = || {
+        folders.each_ref().map(|it| it.metadata().expect("it exists").permissions().mode() & 0o777)
+    };
+    let open_all = || {
+        for folder in &folders {
+            fs::set_permissions(folder, Permissions::from_mode(0o755)).expect("the mode is set");
+        }
+    };
+    assert_eq!(modes(), [0o700; 2]);
+
+    open_all();
+    fs::set_permissions(node.data_dir(), Permissions::from_mode(0o755)).expect("the mode is set");
+    assert_checks(&doctor(node.tools(), &[]), "failed", &["secret-files"]);
+
+    node.stop(Signal::SIGTERM);
+    node.restart();
+    assert_eq!(modes(), [0o700; 2]);
+    assert_checks(&doctor(node.tools(), &[]), "ok", &["secret-files"]);
+}
+
+#[test]
+fn a_healthy_start_raises_no_alarm() {
+    let mut node = Node::start(&[]);
+    let tools = &node.tools().clone();
+    let _ = Video::store(tools, &numbered(Clip::Tiny, 1, tools.home()), &[]);
+
+    for _ in 0..3 {
+        node.stop(Signal::SIGTERM);
+        node.restart();
+        let repair = wait_for("the first pass of repair", || {
+            let repair = vsctl(tools, "repair status -o json").json();
+            repair["last_pass_at"].is_string().then_some(repair)
+        });
+        assert_eq!([&repair["chunks_missing"], &repair["chunks_degraded"]], [0, 0], "{repair}");
+    }
 }

@@ -15,7 +15,10 @@ use vs_tests::{
 };
 use vs_wire::v1::{self, upload_client::UploadClient};
 
-use crate::browsing::household::{SUBTITLES, column, titles, upload, write};
+use crate::{
+    browsing::household::{SUBTITLES, column, titles, upload, write},
+    extract::support::extract,
+};
 
 const SEED: u64 = 0x9e37_79b9_7f4a_7c15;
 const FILES: [&str; 4] = [
@@ -108,7 +111,7 @@ fn contents(admin: &Tools) -> Vec<Value> {
 }
 
 #[test]
-fn an_export_of_a_library_or_of_its_backup_gives_the_same_library() {
+fn an_export_of_a_library_of_its_backup_or_of_its_disks_gives_the_same_library() {
     let old = library_with_accounts();
     let admin = old.admin();
     fill(admin, &mut Rng::seeded(SEED));
@@ -120,14 +123,16 @@ fn an_export_of_a_library_or_of_its_backup_gives_the_same_library() {
     must(admin, "backup create backup");
     must(admin, "backup extract backup --to extracted --export");
 
-    for name in ["direct", "extracted"] {
+    extract(&[old.node.data_dir().join("chunks")], &admin.home().join("from-disks"), &[]).ok();
+
+    for name in ["direct", "extracted", "from-disks"] {
         let folder = admin.home().join(name);
         assert_eq!(fs::metadata(&folder).expect("it exists").permissions().mode() & 0o777, 0o700);
         admin.shell(&format!("cd {name} && sha256sum --check --strict SHA256SUMS")).ok();
         admin.shell(&format!("grep -rF -e argon2 -e {} {name}", &link.path()[3..])).exits(1);
 
-        // A backup is read without an account, so it marks nothing as watched.
-        if name == "extracted" {
+        // A backup and the disks are read without an account, so they mark nothing as watched.
+        if name != "direct" {
             expected
                 .iter_mut()
                 .filter_map(|video| video.get_mut("watched"))

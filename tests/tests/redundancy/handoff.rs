@@ -102,11 +102,11 @@ fn uploads_succeed_while_nodes_are_down_or_frozen_and_survive_two_losses() {
 fn an_upload_without_enough_nodes_names_the_missing_ones_and_waits_for_them() {
     // Two voters without chunks keep the quorum.
     let ([dead, frozen], up) = ([1, 2], [0, 3, 4]);
-    let mut cluster = Cluster::start_with(5, &[], |at: usize, node: &mut Node| {
-        if up[1..].contains(&at) {
-            node.add_setting("node.roles=metadata");
-        }
-    });
+    let mut cluster = Cluster::start(3, &[]);
+    for _ in &up[1..] {
+        cluster.start_node(&|_, node| node.add_setting("node.roles=metadata"));
+    }
+    cluster.await_voters();
     let tools = cluster.tools(up[0]).clone();
     tools.configure(&[("drop.delay", "1s")]);
     let missing_ids = [dead, frozen].map(|at| cluster.id(at, up[0]).expect("the node is listed"));

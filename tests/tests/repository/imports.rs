@@ -45,7 +45,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ),
     ("vsd/store/src", &["bench", "faults", "maintenance", "storage"]),
     ("vsd/meta/src", &["bench", "testing", "service", "raft", "sealing", "tls"]),
-    ("vsd/cluster/src", &["testing", "tier", "join", "disks", "journal", "repair", "gc", "host"]),
+    ("vsd/cluster/src", &["testing", "tier", "join", "disks", "repair", "gc", "journal", "host"]),
     (
         "vsd/library/src",
         &[
@@ -129,6 +129,7 @@ const FLAT: &[&str] = &[
     "vsctl/terminal/src",
     "vsplay/core/src",
     "proto/core/src",
+    "proto/export/src",
     "proto/json/src",
     "proto/library/src",
     "proto/screen/src",

@@ -279,7 +279,10 @@ fn assert_promises(served: &[(&str, String)]) {
         "GET /.well-known/jwks.json",
         "GET /oembed",
     ];
+    let always_refused = ["POST /api/segments"];
     let with_own_secret = [
+        "POST /api/auth/login",
+        "POST /api/auth/register",
         "POST /auth/login",
         "POST /auth/refresh",
         "POST /auth/register",
@@ -291,7 +294,7 @@ fn assert_promises(served: &[(&str, String)]) {
     ];
     assert_eq!(
         of("nobody").collect::<BTreeSet<_>>(),
-        probes.into_iter().chain(login).chain(with_own_secret).collect()
+        probes.into_iter().chain(login).chain(with_own_secret).chain(always_refused).collect()
     );
 
     let changes = of("viewer")
@@ -327,6 +330,7 @@ fn assert_promises(served: &[(&str, String)]) {
         ]
         .into_iter()
         .chain(with_own_secret)
+        .chain(always_refused)
         .collect()
     );
 

@@ -12,21 +12,28 @@ use vs_core::{
     media::picture::poster_codec,
     text::sanitize,
 };
+use vs_export::{
+    folder::ExportFolder,
+    index::ExportOrigin,
+    names::paths_by_title,
+    salvage::salvaged_name,
+    written_files::{
+        Content, Destination, TakenPaths, content_of, create_beside, file_error, publish,
+    },
+};
 use vs_library::{file_names::paths_beside, folder::FOLDER_TAG};
 use vs_wire::v1;
 use vsctl_base::context::Context;
-use vsctl_transfer::download::{names::paths_by_title, salvage::salvaged_name, sink::file_error};
 
 use crate::{
-    export::{describe::WrittenVideo, folder::ExportFolder, index::ExportOrigin},
+    export::describe::{WrittenVideo, finish},
     format::contents::{Backup, Record, SalvagedTrack, TrackFile},
     joined::join_tracks_of,
-    medium::{scratch::Scratch, source::Content},
+    medium::scratch::Scratch,
     report::{Outcome, Report, Status},
     selection::Selection,
     tables::{access_file::SavedAccess, playlists, sources},
     verify::check_whole,
-    written_files::{Destination, TakenPaths, content_of, create_beside, publish},
 };
 
 struct Extractor<'a> {
@@ -78,7 +85,7 @@ pub async fn run(
         report.add_unreadable(&backup.unreadable);
     }
     if let Some(export) = extractor.export {
-        export.finish(playlists::read(backup)?, sources::read(backup)?, report)?;
+        finish(export, playlists::read(backup)?, sources::read(backup)?, report, context)?;
     }
     Ok(selected.incompleteness(context))
 }
@@ -91,7 +98,8 @@ fn open_export<'a>(
     context: &'a Context,
 ) -> Result<ExportFolder<'a>, Failure> {
     let folders = SavedAccess::read(backup)?.map(|access| access.folders).unwrap_or_default();
-    let origin = ExportOrigin { cluster: backup.header.cluster.clone(), account: None };
+    let origin =
+        ExportOrigin { cluster: backup.header.cluster.clone(), account: None, is_given_up: false };
 
     let mut export = ExportFolder::open(to, origin, &folders, context)?;
     export.update_viewers(records.iter().map(|record| (record.id, record.viewers.as_ref())))?;
@@ -127,10 +135,8 @@ impl Extractor<'_> {
                 Some(original) => original.sha256.clone(),
                 None => content_of(&main_path).await?.sha256.to_string(),
             };
-            export.add(
-                record,
-                &WrittenVideo { path: main_path, sha256, beside, ..WrittenVideo::default() },
-            )?;
+            WrittenVideo { path: main_path, sha256, beside, ..WrittenVideo::default() }
+                .add_to(export, record)?;
         }
 
         failure.map_or_else(|| check_whole(record), Err)?;

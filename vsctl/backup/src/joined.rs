@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use vs_core::error::{ErrorCode, Failure};
-use vsctl_transfer::download::join::{LocalTrack, join_tracks};
+use vs_export::join::{LocalTrack, join_tracks};
 
 use crate::{
     format::contents::{Backup, Record, TrackFile},

@@ -9,7 +9,6 @@
 
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a test that cannot go on should say where"))]
 
-pub mod added_tracks;
 pub mod claim;
 pub mod create;
 pub mod export;
@@ -25,4 +24,3 @@ pub mod tables;
 #[cfg(test)]
 mod tests;
 pub mod verify;
-mod written_files;

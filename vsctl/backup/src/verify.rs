@@ -6,6 +6,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::VideoId,
 };
+use vs_export::tables::{FolderViewers, SavedPlaylist};
 use vs_wire::v1;
 use vsctl_base::{calls::find_cluster, context::Context};
 
@@ -19,8 +20,8 @@ use crate::{
     medium::files::damaged_or_missing,
     report::{Outcome, Report, Status},
     tables::{
-        access::shortfall, access_file::SavedAccess, channels, folders::FolderViewers, node_rows,
-        playlists, sinks, sources, table::RowHistory, watching,
+        access::shortfall, access_file::SavedAccess, channels, node_rows, notifiers, playlists,
+        sinks, sources, table::RowHistory, watching,
     },
 };
 
@@ -44,6 +45,7 @@ pub async fn run(
     let unreadable = [
         watching::read(backup).err(),
         sinks::read(backup).err(),
+        notifiers::read(backup).err(),
         channels::read(backup).err(),
         playlists::read(backup).err(),
         sources::read(backup).err(),
@@ -175,7 +177,7 @@ pub(crate) fn check_whole(record: &Record) -> Result<(), Failure> {
 
 pub(crate) fn unreadable_row_histories(backup: &Backup) -> Vec<Failure> {
     [
-        RowHistory::<playlists::SavedPlaylist>::read(backup).err(),
+        RowHistory::<SavedPlaylist>::read(backup).err(),
         RowHistory::<channels::SavedChannel>::read(backup).err(),
         RowHistory::<FolderViewers>::read(backup).err(),
     ]

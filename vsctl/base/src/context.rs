@@ -300,3 +300,13 @@ fn with_stale_hint(failure: Failure) -> Failure {
     }
     failure
 }
+
+impl vs_export::folder::Exporting for Context {
+    fn is_dry_run(&self) -> bool {
+        self.dry_run
+    }
+
+    fn message(&self, text: &str) {
+        self.ui.message(text);
+    }
+}

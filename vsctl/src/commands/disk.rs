@@ -1,12 +1,15 @@
 //! `vsctl disk …`: the chunk directories of the nodes, and what depends on each.
 
-use std::path::Path;
+use std::{path::Path, time::Duration};
 
 use clap::Subcommand;
+use vs_client::connect::channel::call;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
+    feature::Feature,
     id::{DirId, NodeId},
-    text::sanitize,
+    text::{counted, sanitize},
+    unit::human_bytes,
 };
 use vs_json::disks::disk_rows;
 use vs_wire::v1::{self, DiskState};
@@ -14,6 +17,9 @@ use vsctl_terminal::{app::App, output};
 
 use super::node::find::{NodeArgs, NodeConnection};
 use crate::tables::disk::{DISK_VIDEOS, DISKS, DiskVideoRow};
+
+/// A node answers once it has deleted all chunks.
+const RELEASE_TIMEOUT: Duration = Duration::from_secs(3_600);
 
 const LS_AFTER_HELP: &str = "\
 Examples:
@@ -23,6 +29,14 @@ Examples:
 ONLY HERE counts the videos that would be damaged without that disk.
 Disks are added, mirrored and drained in the node's configuration, with
 storage.dirs, storage.copies and storage.drain_dirs.";
+
+const RELEASE_AFTER_HELP: &str = "\
+Examples:
+  vsctl disk release --dry-run
+  vsctl disk release --yes
+
+After a recovery, the disks may hold videos that the library does not know.
+They are kept until you run this. To save them first, use `vsd extract`.";
 
 /// Show disks, and videos that depend on a single disk
 #[derive(Debug, Subcommand)]
@@ -37,6 +51,9 @@ pub(crate) enum DiskCommand {
         /// The disk's id or path in `vsctl disk ls`
         dir: String,
     },
+    /// Delete the videos that a recovery has given up
+    #[command(after_help = RELEASE_AFTER_HELP)]
+    Release,
 }
 
 /// Runs a subcommand of `vsctl disk`.
@@ -44,6 +61,7 @@ pub(crate) async fn run(command: DiskCommand, app: &App) -> anyhow::Result<Exit>
     match command {
         DiskCommand::Ls => ls(app).await,
         DiskCommand::Videos { dir } => videos(&dir, app).await,
+        DiskCommand::Release => release(app).await,
     }
 }
 
@@ -85,6 +103,66 @@ async fn videos(typed: &str, app: &App) -> anyhow::Result<Exit> {
     }
     output::list(&app.style, &DISK_VIDEOS, &rows, None)?;
     Ok(Exit::Ok)
+}
+
+/// Deletes the given-up histories of all nodes, after one question for all of them.
+async fn release(app: &App) -> anyhow::Result<Exit> {
+    app.require(Feature::RecoveryNotes, "given-up histories").await?;
+    let mut holders = Vec::new();
+    let mut exit = Exit::Ok;
+    for node in app.status().await?.nodes.iter().filter(|node| !node.is_removed()) {
+        let id = NodeId(node.id);
+        if !node.status().is_up() {
+            app.ui.message(&format!("! skipped {id}, which is {}", sanitize(&node.state)));
+            exit = Exit::Partial;
+            continue;
+        }
+
+        let connection = NodeConnection::open(&NodeArgs { node: Some(id) }, app).await?;
+        let kept = release_on(&connection, true).await?;
+        if kept != v1::GivenUpReport::default() {
+            holders.push((connection, kept));
+        }
+    }
+    if holders.is_empty() {
+        app.ui.message("nothing to release on the nodes that are up");
+        return Ok(exit);
+    }
+
+    // Each voter has a journal of the same videos.
+    let videos = holders.iter().map(|(_, kept)| kept.videos).max().unwrap_or(0);
+    let bytes = human_bytes(holders.iter().map(|(_, kept)| kept.chunk_bytes).sum());
+    let mut what = format!("{bytes} of given-up chunks");
+    if videos > 0 {
+        what += &format!(", with the only copy of {}", counted(videos, "video"));
+    }
+
+    if !app.dry_run {
+        if holders.iter().any(|(_, kept)| kept.unreadable_journals > 0) {
+            app.ui.message(
+                "! an earlier journal cannot be read, so they may belong to further videos",
+            );
+        }
+        if holders.iter().any(|(_, kept)| kept.unnamed_bytes > 0) {
+            app.ui.message(
+                "! some belong to uploads that no journal names, and may be their only copy",
+            );
+        }
+        app.ui.confirm(&format!("permanently delete {what}?")).await?;
+        for (connection, _) in &holders {
+            release_on(connection, false).await?;
+        }
+    }
+    app.report_change(&format!("release {what}"), &format!("released {what}"));
+    Ok(exit)
+}
+
+async fn release_on(
+    connection: &NodeConnection,
+    dry_run: bool,
+) -> Result<v1::GivenUpReport, Failure> {
+    let request = v1::ReleaseGivenUpRequest { dry_run };
+    call(RELEASE_TIMEOUT, connection.client.operations().release_given_up(request)).await
 }
 
 fn find_dir(nodes: &[v1::NodeInfo], typed: &str) -> Result<(NodeId, DirId), Failure> {

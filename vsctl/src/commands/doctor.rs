@@ -33,7 +33,8 @@ Examples:
   vsctl doctor
   vsctl doctor --fix -o wide
 
-Exits 1 when a check fails. -o wide also lists those that pass.";
+Exits 1 when a check fails. A check that could not be made is `unknown`.
+-o wide also lists those that pass.";
 
 /// Nothing stored depends on clocks, but tokens and links expire by them.
 const CLOCK_WARN_MS: u64 = 5_000;
@@ -52,7 +53,7 @@ pub(crate) struct DoctorArgs {
 row! {
     struct CheckRow(check: v1::Check, node: Option<u64>) {
         check: String = check.name,
-        status: String = check.status,
+        status: String = if check.is_unknown { CheckStatus::Unknown.as_str().to_owned() } else { check.status },
         detail: String = check.detail,
         remedy: Option<String> = non_empty(&check.remedy),
         node: Option<String> = node.map(node_name),
@@ -116,6 +117,7 @@ fn finding(name: &str, status: CheckStatus, detail: String, remedy: &str) -> v1:
         status: status.as_str().to_owned(),
         detail,
         remedy: remedy.to_owned(),
+        is_unknown: false,
     }
 }
 
@@ -197,7 +199,8 @@ fn is_listed(row: &CheckRow) -> bool {
 
 fn render_text(rows: &[CheckRow], app: &App) -> String {
     let mut text = String::new();
-    for status in [CheckStatus::Failed, CheckStatus::Warning, CheckStatus::Ok] {
+    for status in [CheckStatus::Failed, CheckStatus::Warning, CheckStatus::Unknown, CheckStatus::Ok]
+    {
         for row in rows.iter().filter(|row| row.status() == status && is_listed(row)) {
             let place = format!("{} {}", row.node.as_deref().unwrap_or("cluster"), row.check);
             text += &format!(
@@ -214,9 +217,10 @@ fn render_text(rows: &[CheckRow], app: &App) -> String {
 
     let count = |status: CheckStatus| rows.iter().filter(|row| row.status() == status).count();
     text + &format!(
-        "{} checks: {} ok, {} with a warning, {} failed\n",
+        "{} checks: {} ok, {} unknown, {} with a warning, {} failed\n",
         rows.len(),
         count(CheckStatus::Ok),
+        count(CheckStatus::Unknown),
         count(CheckStatus::Warning),
         count(CheckStatus::Failed)
     )

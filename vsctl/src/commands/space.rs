@@ -55,6 +55,10 @@ fn mirror_bytes(node: &v1::NodeInfo) -> u64 {
     node.report.iter().flat_map(|report| &report.disks).map(|disks| disks.mirror_bytes).sum()
 }
 
+fn given_up_bytes(node: &v1::NodeInfo) -> u64 {
+    node.report.iter().flat_map(|report| report.given_up).map(|kept| kept.chunk_bytes).sum()
+}
+
 fn tier_bytes(status: &v1::StatusResponse) -> u64 {
     status.tiers.iter().flat_map(|tier| tier.stored).map(|stored| stored.bytes).sum()
 }
@@ -81,7 +85,10 @@ row! {
         /// Chunks of purged videos, and copies that have moved. Unknown while uploads write chunks
         /// that no video has yet.
         unneeded_bytes: Option<u64> = (status.open_sessions == 0)
-            .then(|| sum(status, |node| node.chunk_bytes).saturating_sub(status.physical_bytes)),
+            .then(|| {
+                let needed = status.physical_bytes + sum(status, given_up_bytes);
+                sum(status, |node| node.chunk_bytes).saturating_sub(needed)
+            }),
         reclaim_delay_ms: u64 = space.reclaim_delay_ms,
         /// About how much comes back when the originals that are still stored are derived.
         shrinkable_bytes: u64 = space.shrinkable_bytes,
@@ -94,6 +101,8 @@ row! {
         /// The second copies of mirrors, which `chunk_bytes` leaves out.
         mirror_bytes: u64 = sum(status, mirror_bytes),
         disk_survival: Option<String> = non_empty(&status.disk_survival),
+        /// Chunks of histories that a recovery has given up. They stay until `vsctl disk release`.
+        given_up_bytes: u64 = sum(status, given_up_bytes),
     }
 }
 
@@ -215,6 +224,12 @@ pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
             _ => "as stored originals are shrunk: `vsctl job ls`",
         };
         lines.push(format!("pending   about {} will be freed {when}", size("shrinkable_bytes")));
+    }
+    if number(row, "given_up_bytes") > 0 {
+        lines.push(format!(
+            "given up  {} that a recovery has left out is kept until `vsctl disk release`",
+            size("given_up_bytes")
+        ));
     }
     if number(row, "unneeded_bytes") > 0 {
         let when = reclaim_time(number(row, "reclaim_delay_ms"));

@@ -109,6 +109,7 @@ row! {
         at: String = format!("{:02}:{:02} UTC", schedule.minute_of_day / 60, schedule.minute_of_day % 60),
         key_id: Option<String> = non_empty(&bucket.key_id),
         state: &'static str = match (schedule.last_run_ms, schedule.error.as_str()) {
+            (_, "") if schedule.is_paused => "paused",
             (0, _) => "running",
             (_, "") => "ok",
             _ => "failed",

@@ -43,7 +43,7 @@ fn read_page(
 
         for AuditEntry { id, wall_ms, node, facts, count } in page {
             let before = after.replace((wall_ms, id));
-            let AuditFacts { who, token, from, action, subject, outcome, is_refusal } = facts;
+            let AuditFacts { who, token, from, action, subject, outcome, is_refusal, .. } = facts;
             let has_outcome = is_refusal || !request.refused;
             let is_by_whom = request.who.is_empty() || request.who == who;
             if !(has_outcome && is_by_whom) {

@@ -16,8 +16,8 @@ use vsd_core_state::meta::{Command, LibraryCommand};
 
 use crate::{
     doctor::{
-        check::Check, cluster_checks, disk_checks, health::Health, node_checks, read_check,
-        safety::Safety,
+        check::Check, cluster_checks, disk_checks, health::Health, journal_checks, node_checks,
+        read_check, safety::Safety,
     },
     node::Node,
     nodes::upgrade::UpgradeTimer,
@@ -73,11 +73,14 @@ impl OperationsService {
         checks.into_iter().map(Check::into_wire).collect()
     }
 
-    /// The checks of this node and a read from each disk, which wakes those that sleep.
+    /// The checks of this node with a read from each disk and of the journal, which wakes disks that sleep.
     #[boxed]
     pub(crate) async fn check_with_reads(&self, call: &Call, fix: bool) -> Vec<v1::Check> {
-        let (read, mut checks) =
-            tokio::join!(read_check::run(&self.node.store), self.check_this_node(call, fix));
+        let with_journal = async {
+            journal_checks::read_back(&self.node).await;
+            self.check_this_node(call, fix).await
+        };
+        let (read, mut checks) = tokio::join!(read_check::run(&self.node.store), with_journal);
         checks.push(read.into_wire());
         checks
     }
@@ -119,19 +122,38 @@ impl OperationsService {
     ) -> Result<BoxStream<'static, io::Result<Bytes>>, Failure> {
         call.audit("snapshot");
         let meta = self.node.meta.clone();
-        let shrunk_ms = meta.read().await?.view().notes()?.shrunk_ms;
+        let state = meta.read().await?;
+        let shrunk_ms = state.view().notes()?.shrunk_ms;
+        let records_time = state.view().upgrade()?.supports(Feature::RecoveryNotes);
+        let note = (records_time || shrunk_ms.is_some())
+            .then(|| Command::SnapshotSaved { shrunk_ms: shrunk_ms.unwrap_or_default() });
+        drop(state);
+
         let file = meta.snapshot_file().await?;
         let bytes = ReaderStream::with_capacity(File::from_std(file), SNAPSHOT_BLOCK_BYTES);
 
         let note_saved = async move {
-            if let Some(shrunk_ms) = shrunk_ms
-                && let Err(error) = meta.change_as_node(Command::SnapshotSaved { shrunk_ms }).await
+            if let Some(note) = note
+                && let Err(error) = meta.change_as_node(note).await
             {
                 tracing::warn!(%error, "cannot record that a snapshot was saved");
             }
             stream::empty()
         };
         Ok(bytes.chain(note_saved.flatten_stream()).boxed())
+    }
+
+    /// Deletes what this node keeps of given-up histories, and returns what that was.
+    #[boxed]
+    pub(crate) async fn release_given_up_histories(
+        &self,
+        call: &Call,
+        dry_run: bool,
+    ) -> Result<v1::GivenUpReport, Failure> {
+        if !dry_run {
+            call.audit(format!("given-up histories of {}", self.node.id));
+        }
+        self.node.admin.given_up.release(dry_run).await
     }
 
     /// Notes that a backup was completed, for `vsctl doctor`.

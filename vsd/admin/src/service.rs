@@ -4,7 +4,10 @@ use std::sync::Arc;
 
 use tokio::sync::watch;
 use vs_core::id::NodeId;
-use vsd_cluster::{disks::keeper::DiskKeeper, repair::service::RepairService};
+use vsd_cluster::{
+    disks::keeper::DiskKeeper, journal::given_up::keeper::GivenUpKeeper,
+    repair::service::RepairService,
+};
 use vsd_library::{Library, videos::unstored_chunks::UnstoredChunks};
 use vsd_meta::Meta;
 use vsd_store::{maintenance::service::MaintenanceService, storage::store::ChunkStore};
@@ -20,6 +23,7 @@ pub struct AdminService {
     pub meta: Meta,
     pub store: Arc<ChunkStore>,
     pub disks: Arc<DiskKeeper>,
+    pub given_up: Arc<GivenUpKeeper>,
     pub maintenance: MaintenanceService,
     pub repair: RepairService,
     pub library: Library,

@@ -507,7 +507,7 @@ mod tests {
             ("GET", "/api/videos", "GET /videos;"),
             ("GET", "/api/v1/videos/8f3c2a1e", "GET /videos/{id};"),
             ("GET", "/videos/8f3c2a1e/master.m3u", "GET /videos/{id}/master.m3u8;"),
-            ("POST", "/api/auth/signin", "POST /api/auth/login;"),
+            ("POST", "/api/auth/signin", "POST /auth/login;"),
             ("GET", "/actuator/helth", "GET /actuator/health;"),
         ] {
             let hint = hint_for_unknown_route(method, path);

@@ -1,13 +1,16 @@
 //! The commands of `vsd`, one file or folder each.
 
+mod absent_dirs;
 pub(crate) mod admin_token;
 pub(crate) mod background;
 pub(crate) mod config_flags;
+pub(crate) mod extract;
 mod file_owner;
 pub(crate) mod fsck;
 pub(crate) mod healthcheck;
 pub(crate) mod init;
 pub(crate) mod inspect;
+mod journal_access;
 pub(crate) mod lost_key;
 pub(crate) mod new_key;
 mod node_info;

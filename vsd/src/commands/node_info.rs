@@ -8,7 +8,7 @@ use std::{
 use vs_client::{cli::file_system::failure_domains_of, connect::traffic};
 use vs_wire::v1;
 use vsd_base::{config::Config, system::as_millis};
-use vsd_cluster::disks::keeper::DiskKeeper;
+use vsd_cluster::{disks::keeper::DiskKeeper, journal::given_up::keeper::GivenUpKeeper};
 use vsd_core_media::encode::transcript::Transcriber;
 use vsd_core_state::meta::table::Role;
 use vsd_library::encode::whisper::Whisper;
@@ -22,6 +22,7 @@ use crate::port::gate::Gate;
 pub(super) fn local_node_info(
     store: &Arc<ChunkStore>,
     disks: Arc<DiskKeeper>,
+    given_up: Arc<GivenUpKeeper>,
     reserve: &Arc<MetaReserve>,
     presence: Arc<Presence>,
     gate: Weak<Gate>,
@@ -56,6 +57,7 @@ pub(super) fn local_node_info(
         let report = v1::NodeReport {
             activity: Some(activity),
             disks: Some(disks),
+            given_up: given_up.report(),
             unusable_dirs: store
                 .unusable_dirs()
                 .iter()

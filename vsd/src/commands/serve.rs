@@ -37,6 +37,7 @@ use vsd_cluster::{
     },
     journal::{
         absent_dirs,
+        given_up::keeper::GivenUpKeeper,
         keeper::JournalKeeper,
         key_files::{self, KeyFiles},
         recovery_mark,
@@ -200,6 +201,7 @@ async fn run_node(
             raise_version_if_due(&meta).await;
             ephemeral::warn_if_permanent(config, &meta);
             let _ = gate.routers.set(ready_routers);
+            running.serving.notify_one();
             running
         }
         ended => {
@@ -226,7 +228,7 @@ async fn run_node(
 
     let signal = tokio::select! {
         signal = stop => signal,
-        failure = wait_for_fatal_error(&meta, &running.restart_needed) => {
+        failure = wait_for_fatal_error(&meta, &running.fault_reporter.restart_needed) => {
             sd_notify("STOPPING=1");
             return Err(failure);
         }
@@ -285,12 +287,11 @@ struct RunningNode {
     journal: JournalKeeper,
     repairer_task: JoinHandle<()>,
     repairer_stop: CancellationToken,
+    /// Notified once the ports answer the calls of all roles.
+    serving: Arc<Notify>,
     uploader: Uploader,
     encoding: EncodeTasks,
-    fault_reporter: JoinHandle<()>,
-    send_last_report: watch::Sender<bool>,
-    /// Notified when the cluster knows of a fault in a directory that this node opened as healthy.
-    restart_needed: Arc<Notify>,
+    fault_reporter: FaultReporter,
     background: Vec<AbortOnDropHandle<()>>,
     node: Node,
 }
@@ -320,13 +321,21 @@ impl RunningNode {
         absent_dirs::record(&data.meta(), meta, &store)?;
         switch::secure_if_exposed(config, meta).await?;
         let store = Arc::new(store);
-        let journal =
-            JournalKeeper::start(config, meta.clone(), store.clone(), keys.clone(), journaled);
+        let given_up = GivenUpKeeper::open(meta.clone(), store.clone(), keys.clone(), &data.meta());
+        let journal = JournalKeeper::start(
+            config,
+            meta.clone(),
+            store.clone(),
+            keys.clone(),
+            journaled,
+            &given_up,
+        );
         let presence = Arc::new(Presence::default());
         let disks = DiskKeeper::new(meta.clone(), store.clone(), config.storage.clone());
         meta.set_node_info_source(local_node_info(
             &store,
             disks.clone(),
+            given_up.clone(),
             reserve,
             presence.clone(),
             Arc::downgrade(gate),
@@ -353,8 +362,11 @@ impl RunningNode {
         let repair_host = new_host(chunks.clone());
         let repair_sender = repair_host.sender().clone();
         let repairer_stop = CancellationToken::new();
-        let (repairer, repairer_task) = spawn_repairer(repair_host, repairer_stop.clone());
-        let gc = Arc::new(GarbageCollector::start(meta.clone(), store.clone(), id));
+        let serving = Arc::new(Notify::new());
+        let (repairer, repairer_task) =
+            spawn_repairer(repair_host, serving.clone().notified_owned(), repairer_stop.clone());
+        let gc =
+            Arc::new(GarbageCollector::start(meta.clone(), store.clone(), given_up.clone(), id));
 
         let parts = Parts {
             meta: meta.clone(),
@@ -368,6 +380,7 @@ impl RunningNode {
             repairer,
             presence,
             disks,
+            given_up,
         };
         let (node, encoding) = start_services(config, parts)?;
 
@@ -383,16 +396,7 @@ impl RunningNode {
         let routers =
             routers(&config, node.clone(), gate.logins.clone(), upgrade, counters, faults)?;
 
-        let (send_last_report, last_report) = watch::channel(false);
-        let restart_needed = Arc::new(Notify::new());
-        let reporting = report_failed_fsyncs(
-            meta.clone(),
-            store.clone(),
-            registration,
-            last_report,
-            restart_needed.clone(),
-        );
-
+        let fault_reporter = FaultReporter::start(meta.clone(), store.clone(), registration);
         let running = Self {
             store,
             maintenance,
@@ -400,11 +404,10 @@ impl RunningNode {
             journal,
             repairer_task,
             repairer_stop,
+            serving,
             uploader,
             encoding,
-            fault_reporter: tokio::spawn(reporting),
-            send_last_report,
-            restart_needed,
+            fault_reporter,
             node,
             background,
         };
@@ -447,9 +450,7 @@ impl RunningNode {
             );
         }
 
-        // The last report includes syncs that failed while this node stopped.
-        let _ = self.send_last_report.send(true);
-        let _ = tokio::time::timeout(LAST_REPORT_TIMEOUT, self.fault_reporter).await;
+        self.fault_reporter.stop().await;
         ephemeral::leave(meta).await;
         if tokio::time::timeout(CLOSE_TIMEOUT, meta.shutdown()).await.is_err() {
             tracing::warn!("the metadata did not close in time; acknowledged changes are safe");
@@ -471,6 +472,7 @@ fn spawn_background(
         tokio::spawn(node.admin.disks.clone().keep_counting()),
         tokio::spawn(node.admin.disks.clone().keep_reconciling()),
         tokio::spawn(node.admin.disks.clone().keep_searching_damage()),
+        tokio::spawn(node.admin.given_up.clone().keep_counting()),
         tokio::spawn(node.admin.clone().keep_comparing_replicas()),
         tokio::spawn(discovery::keep_answering(config.clone(), meta.clone())),
         tokio::spawn(node.search.clone().run()),
@@ -626,6 +628,30 @@ fn meta_options(
         journal: config.metadata.journal,
         disks: disks.evidence(),
     })
+}
+
+/// The task that runs [`report_failed_fsyncs`].
+struct FaultReporter {
+    task: JoinHandle<()>,
+    send_last_report: watch::Sender<bool>,
+    /// Notified when the cluster knows of a fault in a directory that this node opened as healthy.
+    restart_needed: Arc<Notify>,
+}
+
+impl FaultReporter {
+    fn start(meta: Meta, store: Arc<ChunkStore>, registration: NodeRegistration) -> Self {
+        let (send_last_report, last_report) = watch::channel(false);
+        let restart_needed = Arc::new(Notify::new());
+        let reporting =
+            report_failed_fsyncs(meta, store, registration, last_report, restart_needed.clone());
+        Self { task: tokio::spawn(reporting), send_last_report, restart_needed }
+    }
+
+    /// The last report includes syncs that failed while this node stopped.
+    async fn stop(self) {
+        let _ = self.send_last_report.send(true);
+        let _ = tokio::time::timeout(LAST_REPORT_TIMEOUT, self.task).await;
+    }
 }
 
 /// Reports failed syncs: the cluster remembers them, so that a directory does not look healthy

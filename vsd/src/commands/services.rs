@@ -10,6 +10,7 @@ use vsd_base::{config::Config, system::wall_ms};
 use vsd_cluster::{
     DaemonHost,
     disks::keeper::DiskKeeper,
+    journal::given_up::keeper::GivenUpKeeper,
     repair::{executor::RepairerHandle, service::RepairService},
     tier::{reader::TierReader, service::TierService},
 };
@@ -34,6 +35,7 @@ pub(super) struct Parts {
     pub(super) meta: Meta,
     pub(super) store: Arc<ChunkStore>,
     pub(super) disks: Arc<DiskKeeper>,
+    pub(super) given_up: Arc<GivenUpKeeper>,
     pub(super) maintenance: MaintenanceService,
     pub(super) host: Arc<DaemonHost>,
     /// Reads chunks from other nodes.
@@ -56,6 +58,7 @@ pub(super) fn start_services(
         meta,
         store,
         disks,
+        given_up,
         maintenance,
         host,
         chunks,
@@ -90,6 +93,7 @@ pub(super) fn start_services(
         store: store.clone(),
         maintenance,
         disks,
+        given_up,
         repair: RepairService { meta: meta.clone(), node: id, repairer },
         library: library.clone(),
         unstored_chunks: UnstoredChunks::new(library.clone(), reader.clone()),

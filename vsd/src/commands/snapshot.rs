@@ -44,7 +44,7 @@ use vsd_store::storage::key_file::load_keys;
 
 use super::{
     file_owner::FileOwner,
-    recover::source::check_readable,
+    journal_access::{ReadHints, check_readable},
     stopped_node::{NodeArgs, to_json},
     tier_snapshot::TierArgs,
 };
@@ -372,7 +372,7 @@ fn check_no_newer_journal(
     index: u64,
     saved: Option<&SnapshotInfo>,
 ) -> Result<(), Failure> {
-    check_readable(survey)?;
+    check_readable(survey, ReadHints::OF_NODE)?;
     let Some(last) = survey.newest_file().and_then(|file| file.last) else { return Ok(()) };
     let incarnation = saved.map_or(last.incarnation, |saved| saved.incarnation);
     if (last.incarnation, last.index) <= (incarnation, index) {

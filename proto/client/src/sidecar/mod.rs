@@ -70,3 +70,4 @@ pub fn convert(
     };
     Ok(ReadSidecar { message, notice })
 }
+pub mod text;

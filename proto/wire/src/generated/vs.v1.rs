@@ -2434,6 +2434,24 @@ pub struct NodeReport {
     pub disks: ::core::option::Option<DisksReport>,
     #[prost(message, optional, tag = "14")]
     pub activity: ::core::option::Option<Activity>,
+    #[prost(message, optional, tag = "15")]
+    pub given_up: ::core::option::Option<GivenUpReport>,
+}
+/// What a node keeps of histories that a recovery has given up, until an admin releases it.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GivenUpReport {
+    /// Videos that their journals have, and that the library does not.
+    #[prost(uint64, tag = "1")]
+    pub videos: u64,
+    /// The chunks that are kept, without the second copies of a mirror.
+    #[prost(uint64, tag = "2")]
+    pub chunk_bytes: u64,
+    /// Journals that could not be compared with the library.
+    #[prost(uint64, tag = "3")]
+    pub unreadable_journals: u64,
+    /// The part of `chunk_bytes` that no journal on these disks names.
+    #[prost(uint64, tag = "4")]
+    pub unnamed_bytes: u64,
 }
 /// Counters since a node started. Two readings give rates.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2512,11 +2530,14 @@ pub struct DirReport {
     /// Videos that would be damaged without its disk. Absent if they cannot be counted.
     #[prost(uint64, optional, tag = "11")]
     pub sole_videos: ::core::option::Option<u64>,
+    /// Its disk was neither detected nor named, so `disk` only names its file system.
+    #[prost(bool, tag = "12")]
+    pub is_disk_unknown: bool,
 }
 /// The copy of the metadata that a node keeps in its chunk directories.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct JournalReport {
-    /// The directories that took the last write. Without any, no upload is reported as stored.
+    /// The directories that took the last write. Without any, no upload is reported as stored, unless `is_optional`.
     #[prost(string, repeated, tag = "1")]
     pub dirs: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// Why other directories did not, as sentences.
@@ -2525,6 +2546,18 @@ pub struct JournalReport {
     /// The length of its files in all directories.
     #[prost(uint64, tag = "3")]
     pub bytes: u64,
+    /// Uploads do not wait for it, because the cluster has other voters.
+    #[prost(bool, tag = "4")]
+    pub is_optional: bool,
+    /// Since when all of `dirs` were read back from their disks.
+    #[prost(uint64, optional, tag = "5")]
+    pub read_back_ms: ::core::option::Option<u64>,
+    /// Those of `dirs` in which damage was found and repaired since the node started.
+    #[prost(string, repeated, tag = "6")]
+    pub repaired_dirs: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Those of `dirs` that have the last frames only once.
+    #[prost(string, repeated, tag = "7")]
+    pub dirs_without_twin: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The state of the metadata after one entry of the log.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6856,6 +6889,9 @@ pub struct BackupSchedule {
     /// The node whose folder the place of `bucket` is, if it is one.
     #[prost(uint64, optional, tag = "7")]
     pub node: ::core::option::Option<u64>,
+    /// No run has succeeded since the library was recovered. The backup has to be claimed first.
+    #[prost(bool, tag = "8")]
+    pub is_paused: bool,
 }
 /// Generated client implementations.
 pub mod tiers_client {
@@ -13782,6 +13818,17 @@ pub struct RestoreSourcesRequest {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RestoreSourcesResponse {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RestoreNotifiersRequest {
+    /// The kind of each notifier by its name: ntfy, mail or heartbeat. At most 32.
+    #[prost(map = "string, string", tag = "1")]
+    pub kinds: ::std::collections::HashMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RestoreNotifiersResponse {}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedFolderViewers {
     #[prost(string, tag = "1")]
@@ -13832,6 +13879,22 @@ pub struct SaveAccessResponse {
     /// The ids of all tokens, log-ins and links that have not ended. On the first page only; absent in earlier releases.
     #[prost(message, optional, tag = "7")]
     pub open_tokens: ::core::option::Option<IdList>,
+    /// What the recoveries of this library may have lost. Absent in earlier releases.
+    #[prost(message, optional, tag = "8")]
+    pub lost_periods: ::core::option::Option<LostPeriods>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct LostPeriods {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<LostPeriod>,
+}
+/// The wall times between the last change that a recovery has kept and the recovery itself.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LostPeriod {
+    #[prost(uint64, tag = "1")]
+    pub after_ms: u64,
+    #[prost(uint64, tag = "2")]
+    pub recovered_ms: u64,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RestoreAccessRequest {
@@ -14074,6 +14137,9 @@ pub struct CloseAgainRequest {
     pub kept_accounts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(bool, tag = "11")]
     pub dry_run: bool,
+    /// What was made in these periods may be missing from the backup, although nobody has removed it.
+    #[prost(message, repeated, tag = "12")]
+    pub lost_periods: ::prost::alloc::vec::Vec<LostPeriod>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CloseAgainResponse {
@@ -14480,6 +14546,31 @@ pub mod backup_client {
                 .insert(GrpcMethod::new("vs.v1.Backup", "RestoreSources"));
             self.inner.unary(req, path, codec).await
         }
+        /// Lists these notifiers as missing, until they are added again or removed. Needs cluster version 25. It may be repeated.
+        pub async fn restore_notifiers(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RestoreNotifiersRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreNotifiersResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Backup/RestoreNotifiers",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Backup", "RestoreNotifiers"));
+            self.inner.unary(req, path, codec).await
+        }
         /// What this library knows of its backups, and of its own recoveries.
         pub async fn list_backups(
             &mut self,
@@ -14685,6 +14776,14 @@ pub mod backup_server {
             request: tonic::Request<super::RestoreSourcesRequest>,
         ) -> std::result::Result<
             tonic::Response<super::RestoreSourcesResponse>,
+            tonic::Status,
+        >;
+        /// Lists these notifiers as missing, until they are added again or removed. Needs cluster version 25. It may be repeated.
+        async fn restore_notifiers(
+            &self,
+            request: tonic::Request<super::RestoreNotifiersRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreNotifiersResponse>,
             tonic::Status,
         >;
         /// What this library knows of its backups, and of its own recoveries.
@@ -15315,6 +15414,51 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RestoreSourcesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/RestoreNotifiers" => {
+                    #[allow(non_camel_case_types)]
+                    struct RestoreNotifiersSvc<T: Backup>(pub Arc<T>);
+                    impl<
+                        T: Backup,
+                    > tonic::server::UnaryService<super::RestoreNotifiersRequest>
+                    for RestoreNotifiersSvc<T> {
+                        type Response = super::RestoreNotifiersResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RestoreNotifiersRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::restore_notifiers(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RestoreNotifiersSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -20532,6 +20676,9 @@ pub struct Check {
     pub detail: ::prost::alloc::string::String,
     #[prost(string, tag = "4")]
     pub remedy: ::prost::alloc::string::String,
+    /// The status is `ok` only because nothing was found: the check could not be made. Clients show it as `unknown`.
+    #[prost(bool, tag = "5")]
+    pub is_unknown: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetUpgradeRequest {}
@@ -20590,6 +20737,11 @@ pub struct ListDiskVideosRequest {
     /// `next` of the page before.
     #[prost(uint64, tag = "2")]
     pub after: u64,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReleaseGivenUpRequest {
+    #[prost(bool, tag = "1")]
+    pub dry_run: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DiskVideos {
@@ -20942,6 +21094,28 @@ pub mod operations_client {
                 .insert(GrpcMethod::new("vs.v1.Operations", "ListDiskVideos"));
             self.inner.unary(req, path, codec).await
         }
+        /// Deletes the given-up histories of the node that answers, with their chunks. Returns what it has kept of them.
+        pub async fn release_given_up(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReleaseGivenUpRequest>,
+        ) -> std::result::Result<tonic::Response<super::GivenUpReport>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Operations/ReleaseGivenUp",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Operations", "ReleaseGivenUp"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -21021,6 +21195,11 @@ pub mod operations_server {
             &self,
             request: tonic::Request<super::ListDiskVideosRequest>,
         ) -> std::result::Result<tonic::Response<super::DiskVideos>, tonic::Status>;
+        /// Deletes the given-up histories of the node that answers, with their chunks. Returns what it has kept of them.
+        async fn release_given_up(
+            &self,
+            request: tonic::Request<super::ReleaseGivenUpRequest>,
+        ) -> std::result::Result<tonic::Response<super::GivenUpReport>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct OperationsServer<T> {
@@ -21572,6 +21751,51 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListDiskVideosSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Operations/ReleaseGivenUp" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReleaseGivenUpSvc<T: Operations>(pub Arc<T>);
+                    impl<
+                        T: Operations,
+                    > tonic::server::UnaryService<super::ReleaseGivenUpRequest>
+                    for ReleaseGivenUpSvc<T> {
+                        type Response = super::GivenUpReport;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReleaseGivenUpRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Operations>::release_given_up(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReleaseGivenUpSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -18,7 +18,7 @@ use crate::{
 };
 
 const UPLOAD_RATIO_MAX: f64 = 1.05;
-const SPACE_PERCENT_MAX: f64 = 1.0;
+const SPACE_PERCENT_MAX: f64 = 0.1;
 const RECOVERY_S_MAX: f64 = 120.0;
 
 const VIDEO_MBIT_S: u32 = 16;

@@ -182,7 +182,7 @@ pub(super) const ONE_STEP: &str = "
     backup claim, backup schedule, chat mode, chat mute, chat post, chat rm, chat unmute,
     cluster accept-size, cluster secure, cluster transfer, cluster upgrade finish, cluster verify,
     compact pause, compact resume, compact start, compact stop, config set, config unset,
-    context accept, context add, context rm, context use, edit, folder rename, folder viewers,
+    context accept, context add, context rm, context use, disk release, edit, folder rename, folder viewers,
     group add, group rm, group set, job cancel, job pause, job resume, job retry, job watch,
     layout balance, live break, live channel add, live channel rm, live channel rotate-key,
     live channel set, live create, live end, live resume, live rm, live rotate-key, live set, login,

@@ -17,17 +17,17 @@ use vs_core::{
     media::rendition::Rendition,
     text::sanitize,
 };
+use vs_export::{added_tracks::AddedTracks, names::paths_by_title, written_files::lower_case};
 use vs_library::{artwork::Artwork, file_names::paths_beside, folder::FOLDER_TAG};
 use vs_wire::v1;
 use vsctl_base::context::Context;
-use vsctl_transfer::download::{file::TrackSource, names::paths_by_title};
+use vsctl_transfer::download::file::TrackSource;
 
 use super::{media_centre, salvage::Salvager};
 use crate::{
-    added_tracks::AddedTracks,
     format::{
         chat::SavedChat,
-        contents::{Backup, Record, SavedDay, TrackFile, lower_case},
+        contents::{Backup, Record, SavedDay, TrackFile},
         history::History,
         last_run::MissingVideo,
         of_manifest::{describe_without_original, needed_tracks, record_of, track_file},

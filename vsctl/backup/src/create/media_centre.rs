@@ -5,12 +5,12 @@ use std::fs;
 
 use vs_client::read::video::VideoManifest;
 use vs_core::error::Failure;
+use vs_export::{
+    nfo::{NfoFile, remove_own_nfo},
+    written_files::file_error,
+};
 use vs_library::file_names::path_in_series_folder;
 use vs_wire::v1;
-use vsctl_transfer::download::{
-    nfo::{NfoFile, remove_own_nfo},
-    sink::file_error,
-};
 
 use crate::format::contents::{Backup, Record};
 

@@ -33,7 +33,9 @@ use crate::{
         place::{BackupPlace, WriteLock},
     },
     report::{Outcome, Report, Status},
-    tables::{access, channels, node_rows, playlists, sinks, sources, table::NewRun, watching},
+    tables::{
+        access, channels, node_rows, notifiers, playlists, sinks, sources, table::NewRun, watching,
+    },
     verify::unreadable_row_histories,
 };
 
@@ -354,6 +356,7 @@ impl<'a> Update<'a> {
         if run.access != AccessOutcome::LeftOut {
             watching::save(backup, context).await?;
             sinks::save(backup, context).await?;
+            notifiers::save(backup, context).await?;
         }
         self.reading.save(backup).await?;
         let is_complete = failed.is_empty();

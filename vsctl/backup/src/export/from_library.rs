@@ -15,6 +15,15 @@ use vs_core::{
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
     text::sanitize,
 };
+use vs_export::{
+    added_tracks::AddedTracks,
+    folder::ExportFolder,
+    index::ExportOrigin,
+    join::{LocalTrack, join_tracks},
+    names::paths_by_title,
+    tables::{FolderViewers, RemovedSource, SavedPlaylist},
+    written_files::{Content, Destination, TakenPaths, content_of, file_error},
+};
 use vs_json::values::non_empty;
 use vs_library::{
     field::Field,
@@ -30,25 +39,14 @@ use vsctl_base::{
 };
 use vsctl_transfer::download::{
     file::{self, TrackSource, WriteMode},
-    join::{LocalTrack, join_tracks},
-    names::paths_by_title,
     recording::joined_track,
-    sink::file_error,
 };
 
-use super::{describe::WrittenVideo, folder::ExportFolder, index::ExportOrigin};
+use super::describe::{WrittenVideo, finish};
 use crate::{
-    added_tracks::AddedTracks,
     format::of_manifest::{describe_without_original, needed_tracks, record_of, track_file},
-    medium::source::Content,
     report::{Outcome, Report, Status},
-    tables::{
-        access::is_admin,
-        folders::FolderViewers,
-        playlists::{self, SavedPlaylist},
-        sources::{self, RemovedSource},
-    },
-    written_files::{Destination, TakenPaths, content_of},
+    tables::{access::is_admin, playlists, sources},
 };
 
 struct Exporter<'a> {
@@ -79,7 +77,11 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
     } else {
         identity(context).await?.token.map(|token| token.account)
     };
-    let origin = ExportOrigin { cluster: context.stale_status().await?.cluster_id, account };
+    let origin = ExportOrigin {
+        cluster: context.stale_status().await?.cluster_id,
+        account,
+        is_given_up: false,
+    };
     let mut folder = ExportFolder::open(root, origin, &tables.folders, context)
         .map_err(with_hint_for_full_disk)?;
     let viewers = videos.iter().filter_map(|video| {
@@ -115,9 +117,7 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
             outcome => report.add(id, &video.title, outcome),
         }
     }
-    exporter
-        .folder
-        .finish(tables.playlists, tables.removed_sources, report)
+    finish(exporter.folder, tables.playlists, tables.removed_sources, report, context)
         .map_err(with_hint_for_full_disk)
 }
 
@@ -180,7 +180,7 @@ impl Exporter<'_> {
             marks: Vec::from_iter(detail.marks.iter().map(Mark::from)),
             is_watched: manifest.video.watched,
         };
-        self.folder.add(&record, &written)?;
+        written.add_to(&mut self.folder, &record)?;
         let status = if self.written_bytes > 0 { Status::Exported } else { Status::Present };
         failure.map_or(Ok(Outcome { status, bytes: self.written_bytes }), Err)
     }

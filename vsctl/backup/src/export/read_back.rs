@@ -13,15 +13,15 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
     text::sanitize,
 };
+use vs_export::{
+    index::{self, Index},
+    video::ExportedVideo,
+};
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsctl_base::{calls::identity, context::Context};
-use vsctl_transfer::scan::{
-    files::{Input, InputResult},
-    sidecars::exported::ExportedVideo,
-};
+use vsctl_transfer::scan::files::{Input, InputResult};
 
-use super::index::{self, Index};
 use crate::tables::{access::is_admin, playlists, sources};
 
 /// An export among the folders of an upload.
@@ -74,7 +74,7 @@ impl Export {
             }
             Ok(Input::File(path, _)) if let Some(why) = self.reason_to_leave_out(path) => {
                 context.ui.message(&sanitize(&format!(
-                    "! skipped {}: {why}; to upload it, specify the file explicitly",
+                    "! skipped {}: {why}; to upload it, specify the file explicitly, with `--private` unless everybody may see it",
                     path.display()
                 )));
                 false

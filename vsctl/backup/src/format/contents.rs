@@ -30,20 +30,22 @@ use vs_core::{
     text::{is_same_text, shell_quote_path},
     unit::DAY_MS,
 };
+use vs_export::{
+    node_keys::SavedFacts,
+    written_files::{Content, file_error},
+};
 use vs_library::artwork::Artwork;
 use vs_wire::v1;
 use vsctl_base::context::Context;
-use vsctl_transfer::download::sink::file_error;
 
 use super::{
     chat::SavedChat,
     last_run::{AccessOutcome, LastRun},
-    node_keys::SavedFacts,
 };
 use crate::medium::{
     files::{Medium, damaged_or_missing},
     folder::{FileMode, temporary_path},
-    source::{Content, OWN},
+    source::OWN,
 };
 
 const FORMAT: u32 = 1;
@@ -636,11 +638,6 @@ fn is_subtitles_or_poster(track: &str) -> bool {
     // Subtitles are named `s0`, `s1` and so on.
     let is_subtitles = track.starts_with('s');
     is_subtitles || track == POSTER_TRACK || Artwork::of_track(track).is_some()
-}
-
-/// The form in which paths are compared, since USB disks ignore the case.
-pub(crate) fn lower_case(path: &Path) -> String {
-    path.to_string_lossy().to_lowercase()
 }
 
 /// The id in a file name of the form `ID.json`.

@@ -19,7 +19,7 @@ use vs_core::{
     hash::Hash,
     id::VideoId,
 };
-use vsctl_transfer::download::nfo::remove_own_nfo;
+use vs_export::nfo::remove_own_nfo;
 
 use super::{
     contents::{Backup, Record, TrackFile, id_of_record, read_checked, write_checked},

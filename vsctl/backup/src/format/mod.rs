@@ -4,7 +4,6 @@ pub mod chat;
 pub mod contents;
 pub mod history;
 pub mod last_run;
-pub(crate) mod node_keys;
 pub(crate) mod of_manifest;
 pub mod reading;
 pub mod runs;

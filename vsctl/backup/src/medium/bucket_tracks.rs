@@ -27,15 +27,12 @@ use vs_core::{
     hash::Hasher,
     sync::lock,
 };
-use vsctl_transfer::download::{
-    file::{TrackSource, fetch_in_order},
-    sink::file_error,
-};
+use vs_export::written_files::{Content, file_error};
+use vsctl_transfer::download::file::{TrackSource, fetch_in_order};
 
 use super::{
     bucket::{BucketFiles, RETRY_TIMEOUT},
     scratch::scratch_error,
-    source::Content,
 };
 
 /// What is encrypted as one message, and read by one request. It is part of the format.

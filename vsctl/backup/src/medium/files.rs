@@ -14,16 +14,16 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
 };
-use vsctl_transfer::{
-    download::{file::TrackSource, sink::file_error},
-    scan::checksum::has_content,
+use vs_export::{
+    checksum::has_content,
+    written_files::{Content, file_error},
 };
+use vsctl_transfer::download::file::TrackSource;
 
 use super::{
     bucket::BucketFiles,
     folder::{self, FileMode},
     scratch::{Scratch, scratch_error},
-    source::Content,
 };
 
 #[derive(Debug)]

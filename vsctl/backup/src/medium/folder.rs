@@ -12,11 +12,9 @@ use vs_core::{
     error::{ErrorCode, Failure},
     text::shell_quote_path,
 };
+use vs_export::written_files::file_error;
 use vsctl_base::context::Context;
-use vsctl_transfer::download::{
-    file::{TrackSource, WriteMode, to_file},
-    sink::file_error,
-};
+use vsctl_transfer::download::file::{TrackSource, WriteMode, to_file};
 
 use super::source::OWN;
 

@@ -4,7 +4,7 @@ use std::{env, fs::Permissions, io, os::unix::fs::PermissionsExt, path::PathBuf}
 
 use tempfile::TempDir;
 use vs_core::error::Failure;
-use vsctl_transfer::download::sink::file_error;
+use vs_export::written_files::file_error;
 
 /// A temporary folder that is made when it is first needed, and deleted when this is dropped.
 #[derive(Debug, Default)]

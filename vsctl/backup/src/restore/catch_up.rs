@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use vs_client::rpc;
-use vs_core::{error::Failure, text::sanitize};
+use vs_core::{error::Failure, feature::Feature, text::sanitize};
 use vs_wire::v1;
 use vsctl_base::{calls::is_of_earlier_release, context::Context};
 
@@ -23,15 +23,21 @@ pub(crate) async fn close_again(
     kept_accounts: &[String],
     context: &Context,
 ) -> Result<(), Failure> {
+    let has_access = backup.access_outcome() == Some(AccessOutcome::Saved);
+    let mut saved =
+        if has_access && is_admin(context).await? { SavedAccess::read(backup)? } else { None };
+
     // An account that an earlier recovery has lost is missing from later backups too, although nobody has removed it.
+    // So a backup is proof only if it says what was lost, or if this recovery is the first after it.
     let is_of_last_incarnation = backup
         .header
         .owner
         .zip(library.incarnation)
         .is_some_and(|(owner, own)| owner.number + 1 == own.number);
-    let is_proof = is_of_last_incarnation && backup.access_outcome() == Some(AccessOutcome::Saved);
-    let saved =
-        if is_proof && is_admin(context).await? { SavedAccess::read(backup)? } else { None };
+    if !is_of_last_incarnation {
+        let compares_periods = context.supports(Feature::RecoveryNotes).await?;
+        saved = saved.filter(|saved| compares_periods && saved.lost_periods.is_some());
+    }
     let Some(saved) = saved else {
         context.ui.message(CHECK_BY_HAND);
         return Ok(());

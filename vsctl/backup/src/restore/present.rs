@@ -7,16 +7,14 @@ use vs_core::{
     error::{ErrorCode, Failure},
     text::sanitize,
 };
+use vs_export::added_tracks::lost_tracks;
 use vs_json::values::timestamp;
 use vs_wire::v1;
 
 use super::{
     action::PresentVideos, reset::Reset, reset_plan::ResetPlan, restorer::Restorer, sidecars,
 };
-use crate::{
-    added_tracks::lost_tracks,
-    format::{contents::Record, history::History, runs::Run},
-};
+use crate::format::{contents::Record, history::History, runs::Run};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 

@@ -3,6 +3,7 @@
 //! Invariant: after no step do more people see the video than before the first or after the last.
 
 use vs_core::feature::Feature;
+use vs_export::node_keys::SavedFacts;
 use vs_library::{
     field::Field,
     folder::{FOLDER_TAG, FolderPath},
@@ -10,7 +11,7 @@ use vs_library::{
 };
 use vs_wire::v1;
 
-use crate::format::{contents::Record, node_keys::SavedFacts};
+use crate::format::contents::Record;
 
 /// Whether somebody is among `wanted` who is not among `present`. `None` stands for every account.
 pub(crate) fn is_wider(wanted: Option<&[String]>, present: Option<&[String]>) -> bool {

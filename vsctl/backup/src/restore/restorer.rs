@@ -84,15 +84,14 @@ impl Restorer<'_> {
     }
 
     /// Repairs a video if it is still damaged, and the record has all of its present content. Returns
-    /// whether it has.
+    /// whether it has. A video in the trash stays there.
     pub(crate) async fn heal(&self, record: &Record) -> Result<bool, Failure> {
         let Some(detail) = self.find(record).await? else { return Ok(false) };
         let video = detail.video.clone().unwrap_or_default();
-        let is_wanted = video.damaged && video.status() != v1::VideoStatus::Trashed;
         let is_same_content = replaced_ms_of(&video) == record.own.facts.replaced_ms;
 
         // A repair from a partial record would drop tracks that the library may still get back.
-        let can_heal = is_wanted && is_same_content && check_whole(record).is_ok();
+        let can_heal = video.damaged && is_same_content && check_whole(record).is_ok();
         if can_heal {
             self.repair(record, &detail).await?;
         }

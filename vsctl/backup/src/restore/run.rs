@@ -22,7 +22,7 @@ use crate::{
     known::BackupRegistration,
     report::Report,
     selection::Selection,
-    tables::{access, channels, node_rows, playlists, sinks, sources, watching},
+    tables::{access, channels, node_rows, notifiers, playlists, sinks, sources, watching},
 };
 
 /// Restores what is selected, and the removed `accounts`. Returns the failures that belong to no video.
@@ -143,6 +143,7 @@ async fn restore_tables(
     failures.extend(watching.err().filter(|failure| failure.code != ErrorCode::NotSupported));
     if selection.is_whole_backup() {
         failures.extend(sinks::restore(backup, context).await.err());
+        failures.extend(notifiers::restore(backup, context).await.err());
         failures.extend(channels::restore(backup, context).await.err());
         failures.extend(playlists::restore(backup, context).await.err());
         if is_behind {

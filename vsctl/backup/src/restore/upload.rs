@@ -5,8 +5,8 @@ use vs_core::{
     feature::Feature,
     limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
 };
-use vs_library::file_names::portable_name;
-use vs_library::naming::VideoFacts;
+use vs_export::added_tracks::lost_tracks;
+use vs_library::{file_names::portable_name, naming::VideoFacts};
 use vs_wire::v1;
 use vsctl_transfer::{
     scan::files::Input,
@@ -22,7 +22,6 @@ use vsctl_transfer::{
 
 use super::{restorer::Restorer, sidecars};
 use crate::{
-    added_tracks::lost_tracks,
     format::contents::{Record, TrackFile},
     joined::{join_tracks_of, local_track},
     medium::scratch::Scratch,

@@ -15,12 +15,12 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
     text::{counted, sanitize, shell_quote_path},
 };
+use vs_export::tables::FolderViewers;
 use vs_wire::v1;
 use vsctl_base::{audit::AuditRow, calls::identity, context::Context};
 
 use super::{
-    access_file::{Account, Group, KEY, Link, SavedAccess},
-    folders::FolderViewers,
+    access_file::{Account, Group, KEY, Link, LostPeriod, SavedAccess},
     table::{NewRun, RowHistory},
 };
 use crate::{
@@ -136,6 +136,12 @@ async fn fetch(cluster: &str, context: &Context) -> Result<Option<SavedAccess>, 
         if is_first_page {
             saved.saved_at_ms = page.saved_at_ms;
             saved.open_tokens = page.open_tokens.map(|list| list.ids);
+            saved.lost_periods = page.lost_periods.map(|periods| {
+                let items = periods.items.into_iter();
+                items
+                    .map(|it| LostPeriod { after_ms: it.after_ms, recovered_ms: it.recovered_ms })
+                    .collect()
+            });
         }
         saved.accounts.extend(page.accounts.into_iter().map(Account::from));
         saved.folders.extend(page.folders.into_iter().map(FolderViewers::from));

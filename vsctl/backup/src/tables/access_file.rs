@@ -8,13 +8,12 @@ use vs_core::{
     hash::Hash,
     text::counted,
 };
+use vs_export::{node_keys::NodeKeys, tables::FolderViewers};
 use vs_wire::v1;
 
-use super::folders::FolderViewers;
 use crate::format::{
     contents::{Backup, read_checked},
     last_run::AccessOutcome,
-    node_keys::NodeKeys,
 };
 
 pub(super) const FILE: &str = "access.json";
@@ -44,6 +43,16 @@ pub(crate) struct SavedAccess {
     /// The ids of all tokens, log-ins and links that had not ended. `None` if an earlier release took part.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) open_tokens: Option<Vec<String>>,
+    /// What the recoveries of the library may have lost. `None` if an earlier release took part.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) lost_periods: Option<Vec<LostPeriod>>,
+}
+
+/// The wall times between the last change that a recovery has kept and the recovery itself.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub(crate) struct LostPeriod {
+    pub(super) after_ms: u64,
+    pub(super) recovered_ms: u64,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -150,7 +159,11 @@ impl SavedAccess {
 
         // An earlier release may not have known groups.
         let has_groups = self.open_tokens.is_some() || !self.groups.is_empty();
+        let lost_periods = self.lost_periods.unwrap_or_default().into_iter();
         v1::CloseAgainRequest {
+            lost_periods: lost_periods
+                .map(|it| v1::LostPeriod { after_ms: it.after_ms, recovered_ms: it.recovered_ms })
+                .collect(),
             cluster_id: self.cluster,
             saved_at_ms: self.saved_at_ms,
             accounts: self

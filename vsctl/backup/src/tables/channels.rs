@@ -12,6 +12,7 @@ use vs_core::{
     id::ChannelId,
     text::{counted, sanitize},
 };
+use vs_export::node_keys::NodeKeys;
 use vs_wire::v1;
 use vsctl_base::context::Context;
 
@@ -23,7 +24,6 @@ use crate::{
     format::{
         contents::{Backup, write_checked},
         last_run::AccessOutcome,
-        node_keys::NodeKeys,
     },
     medium::folder::FileMode,
 };

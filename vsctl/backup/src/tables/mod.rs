@@ -5,6 +5,7 @@ pub(crate) mod access_file;
 pub mod channels;
 pub mod folders;
 pub(crate) mod node_rows;
+pub mod notifiers;
 pub mod playlists;
 pub mod sinks;
 pub mod sources;

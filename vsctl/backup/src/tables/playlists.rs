@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeSet, HashSet};
 
-use serde::{Deserialize, Serialize};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
     text::{counted, sanitize},
 };
+use vs_export::tables::{Kind, SavedPlaylist};
 use vs_wire::v1;
 use vsctl_base::context::Context;
 
@@ -17,10 +17,7 @@ use super::{
     table::{NewRun, Row, RowHistory, read_table},
 };
 use crate::{
-    format::{
-        contents::{Backup, write_checked},
-        node_keys::NodeKeys,
-    },
+    format::contents::{Backup, write_checked},
     medium::folder::FileMode,
 };
 
@@ -28,36 +25,12 @@ const FILE: &str = "playlists.json";
 /// The JSON key of the content in its file.
 const KEY: &str = "playlists";
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct SavedPlaylist {
-    pub(crate) id: String,
-    kind: Kind,
-    pub(crate) name: String,
-    pub(crate) owner: String,
-    /// `None` stands for every account.
-    viewers: Option<Vec<String>>,
-    source: Option<String>,
-    created_at_ms: u64,
-    changed_at_ms: u64,
-    pub(crate) videos: Vec<String>,
-    #[serde(flatten)]
-    more: NodeKeys,
-}
-
 impl Row for SavedPlaylist {
     const TABLE: &str = KEY;
 
     fn key(&self) -> String {
         self.id.clone()
     }
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-enum Kind {
-    Named,
-    Favourites,
-    WatchLater,
 }
 
 pub fn read(backup: &Backup) -> Result<Vec<SavedPlaylist>, Failure> {
@@ -220,68 +193,4 @@ pub(crate) async fn warn_of_conflicts(backup: &Backup, context: &Context) -> Res
         }
     }
     Ok(())
-}
-
-impl SavedPlaylist {
-    /// A personal playlist has another id in a new library.
-    pub(crate) fn is_same_list(&self, other: &Self) -> bool {
-        self.id == other.id
-            || (self.kind != Kind::Named && self.kind == other.kind && self.owner == other.owner)
-    }
-
-    /// Returns the playlist with the videos of an earlier state first, and then those that were added since. `None` if it
-    /// has them all.
-    pub(crate) fn with_videos_of(&self, earlier: &Self) -> Option<Self> {
-        let known: HashSet<_> = earlier.videos.iter().collect();
-        let added = self.videos.iter().filter(|video| !known.contains(video));
-        let videos: Vec<_> = earlier.videos.iter().chain(added).cloned().collect();
-        (videos.len() > self.videos.len()).then(|| Self {
-            videos,
-            changed_at_ms: self.changed_at_ms + 1,
-            ..self.clone()
-        })
-    }
-}
-
-impl From<v1::SavedPlaylist> for SavedPlaylist {
-    fn from(playlist: v1::SavedPlaylist) -> Self {
-        Self {
-            kind: match playlist.kind() {
-                v1::PlaylistKind::Named => Kind::Named,
-                v1::PlaylistKind::Favourites => Kind::Favourites,
-                v1::PlaylistKind::WatchLater => Kind::WatchLater,
-            },
-            id: playlist.id,
-            name: playlist.name,
-            owner: playlist.owner,
-            viewers: playlist.viewers.map(|viewers| viewers.names),
-            source: playlist.source,
-            created_at_ms: playlist.created_at_ms,
-            changed_at_ms: playlist.changed_at_ms,
-            videos: playlist.videos,
-            more: NodeKeys::from_wire(&playlist.more_json),
-        }
-    }
-}
-
-impl From<SavedPlaylist> for v1::SavedPlaylist {
-    fn from(playlist: SavedPlaylist) -> Self {
-        let kind = match playlist.kind {
-            Kind::Named => v1::PlaylistKind::Named,
-            Kind::Favourites => v1::PlaylistKind::Favourites,
-            Kind::WatchLater => v1::PlaylistKind::WatchLater,
-        };
-        Self {
-            id: playlist.id,
-            kind: kind.into(),
-            name: playlist.name,
-            owner: playlist.owner,
-            viewers: playlist.viewers.map(|names| v1::Viewers { names }),
-            source: playlist.source,
-            created_at_ms: playlist.created_at_ms,
-            changed_at_ms: playlist.changed_at_ms,
-            videos: playlist.videos,
-            more_json: playlist.more.to_wire(),
-        }
-    }
 }

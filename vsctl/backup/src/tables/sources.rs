@@ -1,9 +1,9 @@
 //! Where trashed and purged videos were downloaded from, so that an import into a restored library does
 //! not fetch them again. Only an admin saves or restores this.
 
-use serde::{Deserialize, Serialize};
 use vs_client::rpc;
 use vs_core::{error::Failure, feature::Feature, limit::PAGE_ITEMS_MAX};
+use vs_export::tables::RemovedSource;
 use vs_wire::v1;
 use vsctl_base::{calls::sources, context::Context};
 
@@ -16,15 +16,6 @@ use crate::{
 const FILE: &str = "sources.json";
 /// The JSON key of the content in its file.
 const KEY: &str = "sources";
-
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct RemovedSource {
-    pub(crate) source: String,
-    /// The removed video's folder. With `owner` and `private`, it decides for which accounts the source counts as removed.
-    folder: String,
-    owner: String,
-    private: bool,
-}
 
 pub fn read(backup: &Backup) -> Result<Vec<RemovedSource>, Failure> {
     read_table(backup, KEY)

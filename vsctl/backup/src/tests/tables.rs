@@ -2,15 +2,13 @@
 
 use futures::executor::block_on;
 use serde_json::json;
+use vs_export::tables::SavedPlaylist;
 use vs_wire::v1;
 
 use super::support::TempBackup;
 use crate::{
     format::runs::Run,
-    tables::{
-        playlists::SavedPlaylist,
-        table::{NewRun, RowHistory},
-    },
+    tables::table::{NewRun, RowHistory},
 };
 
 /// Returns a playlist with one video for each letter.

@@ -116,10 +116,14 @@ impl Holder {
 
     fn add_extents(&mut self, group: &TimedGroup, is_readable: bool) {
         let data = &group.members[..group.data_count];
+        let mut marked = Vec::new();
         for member in &group.members {
-            // The parity of a stripe with one data chunk is a copy of that chunk.
+            // The parity of a stripe with one data chunk is a copy of that chunk, which a holder has only once.
             let is_data = data.iter().any(|data| data.index == member.index);
-            if let Some(mark) = self.mark_of(member, is_data, is_readable) {
+            if let Some(mark) = self.mark_of(member, is_data, is_readable)
+                && !marked.contains(&(member.index, mark))
+            {
+                marked.push((member.index, mark));
                 self.row.extents.push(Extent {
                     time_ms: group.time_ms.clone(),
                     mark,

@@ -8,9 +8,9 @@ use vs_core::{
     id::NodeId,
     text::shell_quote_path,
 };
+use vs_export::written_files::file_error;
 use vs_wire::{failure_from_status, v1};
 use vsctl_terminal::{app::App, output::human};
-use vsctl_transfer::download::sink::file_error;
 
 use crate::commands::node::find::{NodeArgs, NodeConnection};
 

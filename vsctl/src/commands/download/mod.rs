@@ -20,6 +20,12 @@ use vs_core::{
     manifest::{ORIGINAL_TRACK, Track},
     text::{fold, is_same_text, sanitize},
 };
+use vs_export::{
+    names,
+    nfo::{self, NfoFile},
+    salvage::salvaged_name,
+    written_files::file_error,
+};
 use vs_library::{
     file_names::{path_in_series_folder, paths_beside},
     folder::FOLDER_TAG,
@@ -36,11 +42,8 @@ use vsctl_terminal::{
 };
 use vsctl_transfer::download::{
     file::{TrackSource, WriteMode, check_free, is_already_downloaded, put_in_place},
-    names,
-    nfo::{self, NfoFile},
     recording,
-    salvage::{SalvagedFile, salvaged_name},
-    sink::file_error,
+    salvage::SalvagedFile,
     source::{self, Source, with_file_name},
 };
 

@@ -6,8 +6,8 @@ use vs_core::{
     hash::Hash,
     limit::{PLAYLIST_NAME_CHARS_MAX, TAG_CHARS_MAX},
 };
-use vs_library::folder::FolderPath;
-use vsctl_transfer::scan::sidecars::{info_json::is_plain_site, text::one_line};
+use vs_library::{folder::FolderPath, is_plain_site};
+use vsctl_transfer::scan::sidecars::text::one_line;
 
 use super::{availability::Unavailable, ids::former_id};
 

@@ -6,7 +6,7 @@ use vs_core::{
     error::Failure,
     text::{counted, sanitize},
 };
-use vsctl_transfer::scan::sidecars::info_json::is_plain_site;
+use vs_library::is_plain_site;
 
 use super::{
     availability::Unavailable,

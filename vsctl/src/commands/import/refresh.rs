@@ -11,12 +11,12 @@ use vs_core::{
     media::{details::TrackFlag, language::LanguageTag, picture::poster_codec},
     text::counted,
 };
+use vs_export::written_files::file_error;
 use vs_json::filter::Filter;
 use vs_wire::v1;
 use vsctl_base::calls::all_videos;
 use vsctl_terminal::app::App;
 use vsctl_transfer::{
-    download::sink::file_error,
     scan::sidecars::{find::SidecarFinder, read::read_sidecars},
     upload::{fill_in::fill_in, options::VideoOptions},
 };

@@ -84,7 +84,7 @@ pub(crate) struct UploadArgs {
     /// Also store files that cannot be played
     #[arg(long)]
     keep_unplayable: bool,
-    /// auto, replicate[:N] or erasure[:K+M]
+    /// replicate[:N] or erasure[:K+M]
     #[arg(long, value_name = "SCHEME", default_value = "auto")]
     redundancy: Redundancy,
     /// Hide it from other accounts
@@ -157,14 +157,7 @@ pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit>
     let FoundFiles { mut inputs, skipped, .. } = found;
     let exports = arrange_exports(&args.paths, &folders, args.watch, &mut inputs, app)?;
     let inputs: Vec<InputResult> = inputs.into_iter().map(validate_input).collect();
-    if options.title.is_some() && inputs.len() > 1 {
-        return Err(Failure::new(
-            ErrorCode::Invalid,
-            format!("cannot use one title for {} files", inputs.len()),
-        )
-        .hint("omit `--title`, and change titles later: `vsctl video edit ID --title TITLE`")
-        .into());
-    }
+    check_title_is_for_one_file(&options, inputs.len())?;
 
     if let Redundancy::Erasure(scheme) = options.redundancy
         && let Some(warning) = scheme.single_parity_warning()
@@ -243,6 +236,14 @@ pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit>
     } else {
         batch.run(inputs, app).await
     }
+}
+
+fn check_title_is_for_one_file(options: &VideoOptions, files: usize) -> Result<(), Failure> {
+    if options.title.is_none() || files <= 1 {
+        return Ok(());
+    }
+    Err(Failure::new(ErrorCode::Invalid, format!("cannot use one title for {files} files"))
+        .hint("omit `--title`, and change titles later: `vsctl video edit ID --title TITLE`"))
 }
 
 impl UploadArgs {

@@ -30,10 +30,10 @@ use vs_core::{
     hash::Hash,
     manifest::{ChunkRef, Part, Track},
 };
+use vs_export::{checksum::has_content, written_files::file_error};
 use vsctl_base::ui::ProgressTask;
 
-use super::sink::{PartFile, Sink, TrackHasher, file_error};
-use crate::scan::checksum::has_content;
+use super::sink::{PartFile, Sink, TrackHasher};
 
 /// Chunks fetched at the same time.
 const FETCHES: usize = 4;

@@ -15,12 +15,15 @@ use vs_core::{
     hash::Hasher,
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
 };
+use vs_export::{
+    join::{LocalTrack, join_tracks},
+    written_files::file_error,
+};
 use vsctl_base::context::Context;
 
 use super::{
     file::{self, TrackSource, WriteMode},
-    join::{LocalTrack, join_tracks},
-    sink::{file_error, write_to_stdout},
+    sink::write_to_stdout,
 };
 
 const TRACKS: [&str; 2] = ["v0", "a0"];

@@ -3,7 +3,7 @@
 use std::{
     fs::File,
     io::{self, Read, Seek, Write},
-    path::{Path, PathBuf},
+    path::PathBuf,
     thread::{self, JoinHandle},
 };
 
@@ -13,6 +13,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::{Hash, Hasher},
 };
+use vs_export::written_files::file_error;
 
 /// After this many bytes the disk is told to write them, so that little is left for the last sync.
 const WRITE_BACK_BYTES: usize = 16 << 20;
@@ -134,19 +135,6 @@ impl TrackHasher {
     pub(crate) async fn finish(self) -> Result<Hash, Failure> {
         drop(self.queue);
         self.hash.await.map_err(|panic| Failure::new(ErrorCode::Internal, panic.to_string()))
-    }
-}
-
-/// The failure for a local file. A full disk gets its own code and a hint.
-pub fn file_error(path: &Path, action: &str, error: &io::Error) -> Failure {
-    let what = format!("cannot {action} {}", path.display());
-    match error.kind() {
-        io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded | io::ErrorKind::FileTooLarge => {
-            Failure::new(ErrorCode::NoSpace, what)
-                .because(error)
-                .hint("free some space, then run the same command with `--resume`")
-        }
-        _ => Failure::new(ErrorCode::LocalFile, what).because(error),
     }
 }
 

@@ -1,6 +1,5 @@
 //! Finds the videos on a disk, and the files that belong to them.
 
-pub mod checksum;
 pub mod content;
 pub mod cut_off;
 pub mod discs;

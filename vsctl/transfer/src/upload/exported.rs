@@ -14,6 +14,7 @@ use vs_core::{
     hash::Hash,
     limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
 };
+use vs_export::video::ExportedVideo;
 use vs_library::folder::FOLDER_TAG;
 use vs_wire::v1;
 use vsctl_base::{calls::identity, context::Context};
@@ -24,7 +25,6 @@ use super::{
     purpose::{ExportedIdentity, Purpose, SavedFile},
     transfer::{TransferOptions, UploadOutcome},
 };
-use crate::scan::sidecars::exported::ExportedVideo;
 
 /// One such upload.
 pub(super) struct ExportedUpload {
@@ -56,6 +56,10 @@ impl ExportedUpload {
         }
 
         let token = identity(context).await?.token;
+        if token.is_none() && video.had_no_accounts && !given.options.private {
+            video.viewers = None;
+            video.own_viewers = None;
+        }
         if token.is_none() && video.viewers.is_some() {
             return Err(Failure::new(
                 ErrorCode::Conflict,

@@ -2,7 +2,7 @@
 //!
 //! A backup keeps no list of what was removed, since the library forgets that too. The proof is absence: what was made
 //! before the backup, and is not in it, had been removed by then. Whatever was made after the recovery is younger than the
-//! backup, and so stays.
+//! backup, and so stays. So does whatever an earlier recovery may have lost, since the backup lacks that too.
 //!
 //! Invariants:
 //! - Nobody gains access, and no password changes.
@@ -21,7 +21,7 @@ use vsd_core_state::{
     meta::{
         AccessCommand, AccountChanges, ChannelCommand, Command, LibraryCommand, PlaylistCommand,
         RestoreCommand, View,
-        table::{AccountRecord, AccountRole, Grant, groups::GROUP_PREFIX},
+        table::{AccountRecord, AccountRole, AuditTarget, Grant, notes::LostPeriod},
     },
 };
 use vsd_meta::Meta;
@@ -40,7 +40,7 @@ pub(crate) async fn run(
     let state = meta.read().await?;
     let view = state.view();
     let source = meta.cluster_id();
-    let recovered_ms = view.cluster()?.and_then(|cluster| cluster.recovered_ms).unwrap_or(0);
+    let recovered_ms = view.recovery_after(request.saved_at_ms)?.unwrap_or(0);
     let done_until_ms = view.notes()?.access_restored_ms.get(&source).copied().unwrap_or(0);
     if request.cluster_id != source.to_string()
         || !is_from_lost_time(&view, request.saved_at_ms, recovered_ms)?
@@ -53,6 +53,7 @@ pub(crate) async fn run(
         saved: &request,
         caller: &call.caller,
         recovered_ms,
+        unknown_to_backup: periods_unknown_to_backup(&view, &request)?,
         now_ms: wall_ms(),
     };
     let ClosePlan { commands, report } = comparison.plan()?;
@@ -85,6 +86,17 @@ fn is_from_lost_time(view: &View<'_>, at_ms: u64, recovered_ms: u64) -> Result<b
         && recovered.first().is_none_or(|last| last.wall_ms < at_ms))
 }
 
+/// Lists the periods that the library of the backup had lost, and this state has not.
+fn periods_unknown_to_backup(
+    view: &View<'_>,
+    request: &v1::CloseAgainRequest,
+) -> Result<Vec<LostPeriod>, Failure> {
+    let own = view.lost_periods()?;
+    let saved = request.lost_periods.iter();
+    let saved = saved.map(|it| LostPeriod { after_ms: it.after_ms, recovered_ms: it.recovered_ms });
+    Ok(saved.filter(|period| !own.contains(period)).collect())
+}
+
 #[derive(Debug, Default)]
 struct ClosePlan {
     commands: Vec<Command>,
@@ -108,6 +120,7 @@ struct Comparison<'a> {
     saved: &'a v1::CloseAgainRequest,
     caller: &'a Caller,
     recovered_ms: u64,
+    unknown_to_backup: Vec<LostPeriod>,
     now_ms: u64,
 }
 
@@ -126,8 +139,14 @@ impl Comparison<'_> {
         Ok(plan)
     }
 
+    /// Whether the library of the backup has known what was made at this time.
+    fn was_known(&self, created_ms: u64) -> bool {
+        created_ms < self.saved.saved_at_ms
+            && !self.unknown_to_backup.iter().any(|period| period.contains(created_ms))
+    }
+
     fn was_removed(&self, id: &String, created_ms: u64, saved: Option<&v1::IdList>) -> bool {
-        created_ms < self.saved.saved_at_ms && saved.is_some_and(|list| !list.ids.contains(id))
+        self.was_known(created_ms) && saved.is_some_and(|list| !list.ids.contains(id))
     }
 
     fn compare_tokens(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
@@ -153,7 +172,8 @@ impl Comparison<'_> {
                 "" => format!("the {noun} {id}"),
                 label => format!("the {noun} {id} ({label})"),
             };
-            let is_proved = all_open.is_some() || matches!(token.grant, Grant::Link { .. });
+            let is_listed_kind = all_open.is_some() || matches!(token.grant, Grant::Link { .. });
+            let is_proved = is_listed_kind && self.was_known(token.created_ms);
             let is_in_use =
                 self.caller.holder().is_some_and(|holder| holder.token.hash == token.hash);
             if is_proved && !is_in_use {
@@ -243,7 +263,7 @@ impl Comparison<'_> {
 
     fn compare_channels(
         &self,
-        edited: &BTreeSet<String>,
+        edited: &BTreeSet<AuditTarget>,
         plan: &mut ClosePlan,
     ) -> Result<(), Failure> {
         for channel in self.view.channels()? {
@@ -259,7 +279,10 @@ impl Comparison<'_> {
                     .owner(&channel.access)?
                     .is_some_and(|owner| self.saved_account(&owner).is_some());
             let what = format!("the channel {}", channel.name);
-            if has_saved_owner && channel.open_streams.is_empty() && !edited.contains(&id) {
+            if has_saved_owner
+                && channel.open_streams.is_empty()
+                && !edited.contains(&AuditTarget::Channel(channel.id))
+            {
                 plan.close(what, Command::channel(channel.id, ChannelCommand::Remove));
             } else {
                 plan.name_conflict(format!(
@@ -273,7 +296,7 @@ impl Comparison<'_> {
 
     fn compare_groups(
         &self,
-        edited: &BTreeSet<String>,
+        edited: &BTreeSet<AuditTarget>,
         plan: &mut ClosePlan,
     ) -> Result<(), Failure> {
         for group in self.view.groups()? {
@@ -282,7 +305,7 @@ impl Comparison<'_> {
                 continue;
             }
 
-            if edited.contains(&format!("{GROUP_PREFIX}{name}")) {
+            if edited.contains(&AuditTarget::Group(group.id)) {
                 plan.name_conflict(format!(
                     "the group {name} was removed but has been modified since; to remove it, run `vsctl group rm {name}`"
                 ));
@@ -306,7 +329,7 @@ impl Comparison<'_> {
 
     fn compare_accounts(
         &self,
-        edited: &BTreeSet<String>,
+        edited: &BTreeSet<AuditTarget>,
         plan: &mut ClosePlan,
     ) -> Result<(), Failure> {
         let accounts = self.view.accounts()?;
@@ -348,7 +371,9 @@ impl Comparison<'_> {
                 "it is running this restore"
             } else if is_admin && admins == 1 {
                 "it is the last admin"
-            } else if edited.contains(name)
+            } else if saved.is_none() && !self.was_known(account.created_ms) {
+                "an earlier recovery may have lost it"
+            } else if edited.contains(&AuditTarget::Account(account.id))
                 || account.role_issued_s >= Some(self.recovered_ms / 1_000)
             {
                 "it was changed after the recovery"

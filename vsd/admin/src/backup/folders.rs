@@ -23,7 +23,7 @@ use super::people::IdsByName;
 type Viewers = Option<Principals>;
 
 /// All rules but those of removed uploaders.
-pub(super) fn save(view: &View<'_>) -> Result<Vec<v1::SavedFolderViewers>, Failure> {
+pub fn save(view: &View<'_>) -> Result<Vec<v1::SavedFolderViewers>, Failure> {
     let mut saved = Vec::new();
     for rule in view.folder_rules()?.rules {
         let owner = match rule.owner {

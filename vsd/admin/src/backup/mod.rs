@@ -9,13 +9,14 @@ mod albums;
 pub(crate) mod channels;
 pub(crate) mod close_again;
 mod damage_watch;
-pub(crate) mod folders;
+pub mod folders;
 pub(crate) mod known;
 mod later_edits;
 pub mod nightly;
 mod nightly_child;
+pub(crate) mod notifiers;
 mod people;
-pub(crate) mod playlists;
+pub mod playlists;
 pub(crate) mod rows;
 pub(crate) mod watching;
 
@@ -73,8 +74,12 @@ fn save_access(
     let contributed =
         view.playlists()?.into_iter().filter(|playlist| !playlist.album.added_by.is_empty());
     let contributed: BTreeSet<_> = contributed.map(|playlist| playlist.id.to_string()).collect();
+    let lost_periods = view.lost_periods()?.into_iter();
+    let lost_periods = lost_periods
+        .map(|it| v1::LostPeriod { after_ms: it.after_ms, recovered_ms: it.recovered_ms });
     Ok(v1::SaveAccessResponse {
         open_tokens,
+        lost_periods: Some(v1::LostPeriods { items: lost_periods.collect() }),
         accounts: if after.is_none() {
             accounts.iter().map(people::saved_account).collect()
         } else {
@@ -152,7 +157,7 @@ impl BackupService {
         let known_until_ms = self.known_until_ms(&state.view(), source)?;
 
         // A recovery may have lost the viewers, limits and groups that were saved before it.
-        let recovered_ms = state.view().cluster()?.and_then(|cluster| cluster.recovered_ms);
+        let recovered_ms = state.view().recovery_after(request.saved_at_ms)?;
         let recovered_ms = recovered_ms.filter(|at_ms| request.saved_at_ms < *at_ms);
         let may_be_lost = recovered_ms.is_some();
 

@@ -7,9 +7,12 @@
 
 use std::{
     env,
-    fs::{File, Permissions},
+    fs::{DirBuilder, File, Permissions},
     io::{self, Write},
-    os::{fd::RawFd, unix::fs::PermissionsExt},
+    os::{
+        fd::RawFd,
+        unix::fs::{DirBuilderExt, PermissionsExt},
+    },
     path::PathBuf,
     process::Stdio,
 };
@@ -47,6 +50,10 @@ pub(crate) async fn run_child(
     token: Option<&Token>,
 ) -> Result<(), Failure> {
     let home = std::path::absolute(config.node.data_dir.join(HOME_FOLDER));
+    let home = home.map_err(|error| not_started(&error))?;
+    // Most runs write nothing there, so a full disk must not stop them.
+    let _ = DirBuilder::new().mode(0o700).create(&home);
+
     let inherited = ["PATH", "SSL_CERT_FILE", "SSL_CERT_DIR", "TMPDIR"];
     let mut command = Command::new(program());
     command
@@ -56,7 +63,7 @@ pub(crate) async fn run_child(
         // A video from a bucket passes through this folder, and /tmp is often in memory.
         .env("TMPDIR", "/var/tmp")
         .envs(inherited.into_iter().filter_map(|name| Some((name, env::var_os(name)?))))
-        .env("HOME", home.map_err(|error| not_started(&error))?)
+        .env("HOME", home)
         .env(SUPERVISOR_VARIABLE, tiers.meta.cluster_id().to_string());
 
     let mut secrets = Vec::from_iter(token.map(|token| ("--token-file", token.reveal())));

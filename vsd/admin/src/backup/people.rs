@@ -18,7 +18,7 @@ use vsd_core_state::meta::{
     AccessCommand, AccountChanges, Command, MemberChanges, NewAgeLimit, NewLimit, RestoreCommand,
     View,
     table::{
-        AccountRecord, AccountRole, Principals,
+        AccountRecord, AccountRole, AuditTarget, Principals,
         accounts::ExternalId,
         groups::{GROUP_PREFIX, GROUPS_MAX, PROVIDER_PREFIX, provider_group_id},
     },
@@ -159,8 +159,12 @@ pub(super) fn restore(
             // A child may have signed on, or may have been added, before the backup was at hand.
             let namesake =
                 present.iter().find(|it| it.name == name).filter(|_| is_unknown || may_be_lost);
-            if let Some(command) =
-                namesake.and_then(|account| limit_command(account, saved, edited.contains(&name)))
+            if let Some(account) = namesake
+                && let Some(command) = limit_command(
+                    account,
+                    saved,
+                    edited.contains(&AuditTarget::Account(account.id)),
+                )
             {
                 commands.push(command.into());
                 answer.accounts_limited.push(name.clone());
@@ -194,7 +198,7 @@ fn narrow_groups(
     request: &v1::RestoreAccessRequest,
     present: &[AccountRecord],
     ids: &IdsByName,
-    edited: &BTreeSet<String>,
+    edited: &BTreeSet<AuditTarget>,
     answer: &mut v1::RestoreAccessResponse,
 ) -> Vec<AccessCommand> {
     let saved_names: BTreeSet<_> = request.accounts.iter().map(|saved| &saved.name).collect();
@@ -202,8 +206,12 @@ fn narrow_groups(
     let mut commands = Vec::new();
     for saved in &request.groups {
         let key = format!("{GROUP_PREFIX}{}", saved.name);
-        let Some(id) = ids.principal(&key).filter(|_| !edited.contains(&key)) else { continue };
+        let Some(id) = ids.principal(&key) else { continue };
         let group = GroupId(id.0);
+        if edited.contains(&AuditTarget::Group(group)) {
+            continue;
+        }
+
         let has_left = |account: &&AccountRecord| {
             account.groups.contains(&group)
                 && saved_names.contains(&account.name)

@@ -58,7 +58,10 @@ pub(crate) async fn save(
     Ok(page)
 }
 
-fn saved_playlist(view: &View<'_>, playlist: PlaylistRecord) -> Result<v1::SavedPlaylist, Failure> {
+pub fn saved_playlist(
+    view: &View<'_>,
+    playlist: PlaylistRecord,
+) -> Result<v1::SavedPlaylist, Failure> {
     let owner = view.account_of_viewer(playlist.owner)?;
     let more_json = albums::save(view, &playlist.album)?;
     Ok(v1::SavedPlaylist {

@@ -44,7 +44,9 @@ fn backup_files(backups: &[&KnownBackup], now_ms: u64) -> Option<Check> {
     let remedy = damaged
         .or(unread)
         .map(|backup| format!("vsctl backup create {} --verify", shell_quote(&backup.place)));
-    Some(check.warn_if(remedy.is_some(), remedy.unwrap_or_default()))
+    let is_unverified = backups.iter().any(|backup| backup.all_read_ms.is_none());
+    let check = check.warn_if(remedy.is_some(), remedy.unwrap_or_default());
+    Some(check.unknown_if(is_unverified, details.join("; ")))
 }
 
 fn state_of_files(backup: &KnownBackup, now_ms: u64) -> String {

@@ -10,6 +10,8 @@ pub struct Check {
     name: &'static str,
     /// None if all is well.
     severity: Option<Severity>,
+    /// Whether something could not be checked.
+    is_unknown: bool,
     detail: String,
     remedy: String,
 }
@@ -17,7 +19,13 @@ pub struct Check {
 impl Check {
     /// A check that has found nothing wrong so far. `detail` says what was found, good or bad.
     pub fn new(name: &'static str, detail: impl Into<String>) -> Self {
-        Self { name, severity: None, detail: detail.into(), remedy: String::new() }
+        Self {
+            name,
+            severity: None,
+            is_unknown: false,
+            detail: detail.into(),
+            remedy: String::new(),
+        }
     }
 
     /// The problems of one subject, of which the worst comes first. `detail` is for when there are
@@ -41,6 +49,15 @@ impl Check {
     /// Makes the check fail, for what endangers videos or keeps the library from working.
     pub(crate) fn fail_if(self, is_wrong: bool, remedy: impl Into<String>) -> Self {
         if is_wrong { self.with(Severity::Failure, remedy) } else { self }
+    }
+
+    /// Says that the check could not be made. Whatever it has found wrong stays.
+    pub(crate) fn unknown_if(self, is_unknown: bool, why: impl Into<String>) -> Self {
+        if is_unknown && self.severity.is_none() {
+            Self { is_unknown, detail: why.into(), ..self }
+        } else {
+            self
+        }
     }
 
     /// Runs `correction` if something is wrong and that is wanted.
@@ -75,6 +92,7 @@ impl Check {
         v1::Check {
             name: self.name.to_owned(),
             status: status.to_owned(),
+            is_unknown: self.is_unknown && self.severity.is_none(),
             detail: self.detail,
             remedy: self.remedy,
         }

@@ -32,6 +32,7 @@ const LAG_MAX: u64 = 1_000;
 /// How many voters, storage nodes and zones a cluster should have. With fewer, one failure stops
 /// the library or costs videos.
 const REDUNDANT_COUNT: usize = 3;
+const NOT_COUNTED: &str = "not every node has counted the copies on its disks";
 const NO_LEADER: &str =
     "this check requires a leader; run `vsctl cluster status --stale` for this node's view";
 
@@ -99,20 +100,35 @@ fn tiers(health: &Health) -> Option<Check> {
 fn nightly_backup(health: &Health) -> Option<Check> {
     let v1::BackupSchedule { bucket, last_run_ms, .. } = &health.nightly_backup;
     let place = &bucket.as_ref()?.place;
-    let detail = match last_run_ms {
-        0 => format!("the first backup to {place} has not finished yet"),
-        _ => format!("the last backup to {place} finished {}", ago(*last_run_ms, wall_ms())),
-    };
-    Some(health.check(Subject::NightlyBackup, detail))
+    let detail = format!("the last backup to {place} finished {}", ago(*last_run_ms, wall_ms()));
+    let check = health.check(Subject::NightlyBackup, detail);
+    Some(
+        check.unknown_if(
+            *last_run_ms == 0,
+            format!("the first backup to {place} has not finished yet"),
+        ),
+    )
 }
 
 /// Whether a dead disk costs no more than it must, and whether the owner would hear of it.
 fn precautions(health: &Health) -> [Check; 3] {
     let notifiers: Vec<_> =
         health.sinks.notifiers.iter().map(|notifier| notifier.name.clone()).collect();
+    let has_folder_backup = health.backups.iter().any(|backup| !backup.place.starts_with("s3://"));
+    let has_unknown_disk = health
+        .disk_reports()
+        .flatten()
+        .flat_map(|disks| &disks.dirs)
+        .any(|dir| dir.is_disk_unknown);
+
     [
-        health.check(Subject::Scattered, "no single-copy video spans multiple disks"),
-        health.check(Subject::BackupDisk, "the library does not rely on a same-disk backup"),
+        health
+            .check(Subject::Scattered, "no single-copy video spans multiple disks")
+            .unknown_if(!health.are_copies_counted(), NOT_COUNTED),
+        health.check(Subject::BackupDisk, "the library does not rely on a same-disk backup").unknown_if(
+            has_folder_backup && has_unknown_disk,
+            "cannot tell if a backup shares a disk with the library, because not every disk is identified",
+        ),
         health.check(
             Subject::Notifiers,
             list_or(&notifiers, "none configured; run `vsctl notify add URL` to get alerts"),
@@ -155,17 +171,17 @@ fn availability(health: &Health) -> [Check; 3] {
 }
 
 /// Whether the videos are intact, and whether there is room for more.
-fn data(health: &Health) -> [Check; 9] {
+fn data(health: &Health) -> [Check; 10] {
     let chunks = match health.moves {
-        Some(_) => health.check(Subject::Redundancy, "every chunk has all its replicas"),
+        Some((ref repair, _)) => health
+            .check(Subject::Redundancy, "every chunk has all its replicas")
+            .unknown_if(repair.last_pass_at_ms.is_none(), "the chunks have not been counted yet"),
         None => Check::new("redundancy", "unknown: no leader is reachable")
             .fail_if(true, "vsctl cluster status --stale"),
     };
 
-    let survival = health.status.survivable_losses.map_or_else(
-        || "no videos have been counted yet".to_owned(),
-        |losses| vs_json::cluster::survival(losses.into(), 0),
-    );
+    let losses = health.status.survivable_losses;
+    let survival = losses.map(|losses| vs_json::cluster::survival(losses.into(), 0));
 
     let is_below = |days: u32| health.disk_left.is_some_and(|left| left < DAY * days);
     let left =
@@ -182,13 +198,24 @@ fn data(health: &Health) -> [Check; 9] {
 
     [
         chunks,
-        health.check(Subject::Survival, survival),
-        health.check(Subject::Videos, "no video is damaged"),
+        health
+            .check(Subject::Survival, survival.unwrap_or_default())
+            .unknown_if(losses.is_none(), "no videos have been counted yet"),
+        health.check(Subject::Videos, "no video is known to be damaged"),
+        health
+            .check(Subject::GivenUp, "the disks hold no video that the library does not know")
+            .unknown_if(
+                !health.are_all_disks_compared(),
+                "not every disk could be compared with the library",
+            ),
         health.check(Subject::Uploads, "no upload depends on a node that is down or removed"),
-        health.check(Subject::Disks, "all chunk directories are writable"),
-        health.check(Subject::Mirror, mirror),
+        health.check(Subject::Disks, "all chunk directories are writable").unknown_if(
+            health.disk_reports().any(|disks| disks.is_none()),
+            "not every node has reported its disks",
+        ),
+        health.check(Subject::Mirror, mirror).unknown_if(!health.are_copies_counted(), NOT_COUNTED),
         health.check(Subject::Metadata, "no replica mismatches or journal errors detected"),
-        health.check(Subject::Encryption, "same setting on all nodes"),
+        health.check(Subject::Encryption, "either on or off on all nodes"),
         Check::new("disk-days", left)
             .fail_if(is_below(DISK_DAYS_FAIL), more_room)
             .warn_if(is_below(DISK_DAYS_WARN), more_room),
@@ -204,18 +231,33 @@ fn repair(health: &Health) -> Check {
 
 /// Whether saved snapshots still describe the chunks that the nodes have.
 fn snapshot(health: &Health) -> Check {
-    let detail = health.shrunk_ms.map_or(
-        "no original has shrunk since the last snapshot".to_owned(),
-        |at_ms| {
-            let ago = ago_in_words(Duration::from_millis(wall_ms().saturating_sub(at_ms)));
-            format!(
-                "an original has shrunk, tracks were replaced or a video changed tiers \
-                 {ago}, so earlier snapshots refer to deleted chunks"
-            )
-        },
-    );
-    Check::new("snapshot", detail)
-        .warn_if(health.shrunk_ms.is_some(), "vsctl cluster snapshot --save FILE")
+    let remedy = "vsctl cluster snapshot --save FILE";
+    if let Some(at_ms) = health.shrunk_ms {
+        let detail = format!(
+            "an original has shrunk, tracks were replaced or a video changed tiers {}, so earlier \
+             snapshots refer to deleted chunks",
+            ago(at_ms, wall_ms())
+        );
+        return Check::new("snapshot", detail).warn_if(true, remedy);
+    }
+    if let Some(at_ms) = health.snapshot_ms {
+        let detail = format!(
+            "the last one was saved {}; no original has shrunk since",
+            ago(at_ms, wall_ms())
+        );
+        return Check::new("snapshot", detail);
+    }
+
+    let mut reports = health.status.nodes.iter().filter_map(|node| node.report.as_ref());
+    let has_journal = reports.any(|report| report.journal.is_some());
+    let detail = "no snapshot is known to have been saved";
+    if has_journal {
+        Check::new("snapshot", detail)
+            .unknown_if(true, format!("{detail}; the journal can replace one"))
+    } else {
+        Check::new("snapshot", format!("{detail}, and no node keeps a journal"))
+            .warn_if(true, remedy)
+    }
 }
 
 /// What a library needs if it holds the only copy of a video.

@@ -44,6 +44,16 @@ pub(crate) fn run(config: &Config) -> Vec<Check> {
     let in_memory = on(&MEMORY_FILE_SYSTEMS);
     let remote = on(&NETWORK_FILE_SYSTEMS);
 
+    let of_unknown_kind: Vec<_> = kinds
+        .iter()
+        .filter(|(_, kind)| kind.is_empty())
+        .map(|(dir, _)| dir.display().to_string())
+        .collect();
+    let has_unknown_kind = !of_unknown_kind.is_empty();
+    let unknown_kind = format!("cannot tell the file system of {}", of_unknown_kind.join(" and "));
+    let has_unknown_space = dirs.iter().any(|dir| statvfs(dir.as_path()).is_err());
+    let unknown_space = "cannot read the free space of every directory";
+
     let few_inodes = dirs.iter().filter(|dir| {
         statvfs(dir.as_path())
             .is_ok_and(|disk| disk.files() > 0 && disk.files_available() < INODES_MIN)
@@ -61,28 +71,35 @@ pub(crate) fn run(config: &Config) -> Vec<Check> {
         None => "a disk of unknown type",
     };
 
+    let inodes = Check::new("disk-inodes", list_or(&few_inodes, "enough free inodes"))
+        .fail_if(!few_inodes.is_empty(), "remove small files from that disk; see `df -i`");
+    let disk_type = Check::new("disk-type", format!("the metadata is on {kind}")).warn_if(
+        spins == Some(true) && is_slow,
+        "put node.data_dir on an SSD, and list the hard disks in storage.dirs",
+    );
+    let ram_disk = list_or(&in_memory, "no directory is on a RAM disk");
+    let ram_disk = Check::new("memory-file-system", ram_disk).fail_if(
+        !in_memory.is_empty(),
+        "its contents are lost on reboot: stop vsd, and move the directory to a disk",
+    );
+    let network = list_or(&remote, "all directories are local");
+    let network = Check::new("network-file-system", network).warn_if(
+        !remote.is_empty(),
+        "the file server may lose synced data or be shared by nodes: run vsd on the machine with \
+         the disks",
+    );
+
     vec![
-        space(config, &dirs),
-        Check::new("disk-inodes", list_or(&few_inodes, "enough free inodes"))
-            .fail_if(!few_inodes.is_empty(), "remove small files from that disk; see `df -i`"),
-        Check::new("disk-type", format!("the metadata is on {kind}")).warn_if(
-            spins == Some(true) && is_slow,
-            "put node.data_dir on an SSD, and list the hard disks in storage.dirs",
-        ),
+        space(config, &dirs).unknown_if(has_unknown_space, unknown_space),
+        inodes.unknown_if(has_unknown_space, unknown_space),
+        disk_type.unknown_if(spins.is_none(), format!("the metadata is on {kind}")),
         sync.warn_if(
             is_slow,
             "elections may time out: move node.data_dir to a faster or dedicated disk",
         ),
         smart(&dirs),
-        Check::new("memory-file-system", list_or(&in_memory, "no directory is on a RAM disk")).fail_if(
-            !in_memory.is_empty(),
-            "its contents are lost on reboot: stop vsd, and move the directory to a disk",
-        ),
-        Check::new("network-file-system", list_or(&remote, "all directories are local")).warn_if(
-            !remote.is_empty(),
-            "the file server may lose synced data or be shared by nodes: run vsd on the machine with \
-             the disks",
-        ),
+        ram_disk.unknown_if(has_unknown_kind, &unknown_kind),
+        network.unknown_if(has_unknown_kind, &unknown_kind),
     ]
 }
 
@@ -142,8 +159,7 @@ fn time_sync(dir: &Path) -> std::io::Result<Duration> {
     Ok(times[SYNC_SAMPLES / 2])
 }
 
-/// Asks `smartctl` about each disk. A disk for which it gives no verdict is left out, and so is
-/// one that sleeps.
+/// Asks `smartctl` about each disk. It gives no verdict for one that sleeps.
 fn smart(dirs: &[&PathBuf]) -> Check {
     let mut devices: Vec<_> = dirs
         .iter()
@@ -171,12 +187,13 @@ fn smart(dirs: &[&PathBuf]) -> Check {
             format!("{} {}", device.display(), if *passed { "passed" } else { "is failing" })
         })
         .collect();
-    Check::new(
-        "disk-smart",
-        list_or(&lines, "not checked: vsd cannot read SMART data here; use smartd to monitor the disks"),
-    )
+    let is_complete = !devices.is_empty() && known.len() == devices.len();
+    let unchecked =
+        "cannot read the SMART data of every disk; use smartd to monitor them".to_owned();
+
+    Check::new("disk-smart", lines.join("; "))
     .fail_if(
         known.iter().any(|(_, passed)| !passed),
         "move its videos to other disks with storage.drain_dirs, or to other nodes with `vsctl node drain NODE`",
-    )
+    ).unknown_if(!is_complete, [lines, vec![unchecked]].concat().join("; "))
 }

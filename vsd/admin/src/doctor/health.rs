@@ -48,6 +48,8 @@ pub struct Health {
     pub backups: Vec<KnownBackup>,
     /// When an original was last given up, if no snapshot was saved since.
     pub(crate) shrunk_ms: Option<u64>,
+    /// When a snapshot was last saved, if the library knows of one.
+    pub(crate) snapshot_ms: Option<u64>,
     pub version: u32,
     /// The newest ones.
     pub jobs: Vec<JobRecord>,
@@ -95,6 +97,7 @@ impl Health {
             backup_ms: notes.backup_ms,
             backups: notes.backups,
             shrunk_ms: notes.shrunk_ms,
+            snapshot_ms: notes.snapshot_ms,
             version: view.upgrade()?.version,
             jobs: view.jobs(None, PAGE_ITEMS_MAX)?,
             killed: KilledVideos::find(&view, &catalog, caller)?,
@@ -111,6 +114,23 @@ impl Health {
     /// The check of one subject. `detail` is for when the subject has no problem.
     pub fn check(&self, subject: Subject, detail: impl Into<String>) -> Check {
         Check::of(subject, &self.problems, detail)
+    }
+
+    /// Returns the report of each member's disks, or `None` for one that has sent none.
+    pub(crate) fn disk_reports(&self) -> impl Iterator<Item = Option<&v1::DisksReport>> {
+        self.status.nodes.iter().map(|node| node.report.as_ref()?.disks.as_ref())
+    }
+
+    /// Whether every member has looked for given-up histories in all its directories.
+    pub(crate) fn are_all_disks_compared(&self) -> bool {
+        let is_complete =
+            |it: &v1::NodeReport| it.given_up.is_some() && it.unusable_dirs.is_empty();
+        self.status.nodes.iter().all(|node| node.report.as_ref().is_some_and(is_complete))
+    }
+
+    /// Whether every member has counted the copies on its disks.
+    pub(crate) fn are_copies_counted(&self) -> bool {
+        self.disk_reports().all(|disks| disks.is_some_and(|disks| disks.is_counted))
     }
 
     /// The members that are in this state.
@@ -183,6 +203,13 @@ impl Health {
             "cluster_backup_damaged_videos",
             "Videos with a damaged file in the backup that was last written or verified.",
             self.backups.last().map_or(0, |backup| backup.damaged_videos),
+        );
+
+        let given_up = self.status.nodes.iter().filter_map(|node| node.report.as_ref()?.given_up);
+        to.total(
+            "cluster_given_up_bytes",
+            "Bytes of chunks that are kept for histories which a recovery has given up.",
+            given_up.map(|kept| kept.chunk_bytes).sum(),
         );
 
         to.total("cluster_events_total", "Events in the event stream.", self.events);

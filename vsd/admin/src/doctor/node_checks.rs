@@ -1,7 +1,7 @@
 //! The checks of one node: its storage, its machine, ffmpeg, its secrets, and its lines to the
 //! others.
 
-use std::{fs, os::unix::fs::PermissionsExt, path::Path, time::Duration};
+use std::{fs, path::Path, time::Duration};
 
 use futures::future::join_all;
 use nix::sys::resource::{Resource, getrlimit};
@@ -11,7 +11,7 @@ use vs_core::{
     unit::{duration_in_words, human_bytes},
 };
 use vs_wire::v1;
-use vsd_access::first_login::{ADMIN_LINK_FILE, ADMIN_TOKEN_FILE};
+use vsd_access::first_login::ADMIN_TOKEN_FILE;
 use vsd_base::{call::Call, config::Config, system::wall_ms};
 use vsd_core_engine::{maintenance::RunState, storage::Stats};
 use vsd_core_state::meta::table::{Role, renditions::EncoderKind};
@@ -19,16 +19,12 @@ use vsd_library::{
     encode::trials::{Outcome, Trial},
     ffmpeg::child::{output_of, program_exists},
 };
-use vsd_meta::{
-    sealing::SEALING_FILE,
-    tls::{browser::BROWSER_FILE, node::TLS_FILE},
-};
 use vsd_store::storage::key_file::key_file;
 
 use super::{
     apps_check,
     check::{Check, list_or},
-    journal_checks, search_checks, sign_on_check,
+    journal_checks, search_checks, secret_files, sign_on_check,
 };
 use crate::{node::Node, status::problems::STORAGE_FAULT_REMEDY};
 
@@ -81,8 +77,12 @@ fn storage(config: &Config, node: &Node) -> [Check; 3] {
     let old_files = sum(node, |stats| stats.superblocks_to_reencrypt) + old_uploads;
     let is_on = key_file(&config.storage).is_some();
     let is_unknown = is_on && (!unusable.is_empty() || spooled.is_err());
+    let has_given_up = is_on && node.admin.given_up.has_journals();
     let encryption = match old_files {
         0 if !is_on => "off".to_owned(),
+        0 if has_given_up => {
+            "on; a given-up journal may be unencrypted or need an earlier key".to_owned()
+        }
         0 if is_unknown => "on; an unavailable directory may need an earlier key".to_owned(),
         0 => "on; no file needs an earlier key".to_owned(),
         files => format!("{} not written with the current key", counted(files, "file")),
@@ -96,10 +96,15 @@ fn storage(config: &Config, node: &Node) -> [Check; 3] {
             format!("{} found damaged and not yet repaired", counted(damaged, "chunk")),
         )
         .warn_if(damaged > 0, "`vsctl repair start`; if it happens again, replace the disk"),
-        Check::new("encryption", encryption).warn_if(
-            old_files > 0 || is_unknown,
-            "keep the earlier keys until this is done: `vsctl compact status`",
-        ),
+        Check::new("encryption", encryption)
+            .warn_if(
+                has_given_up,
+                "keep the earlier keys until its videos are saved and released: `vsctl status`",
+            )
+            .warn_if(
+                old_files > 0 || is_unknown,
+                "keep the earlier keys until this is done: `vsctl compact status`",
+            ),
     ]
 }
 
@@ -115,8 +120,9 @@ async fn scrub(config: &Config, node: &Node, call: &Call, fix: bool) -> Check {
     let detail = match oldest {
         _ if is_paused => "paused".to_owned(),
         Some(age) => format!("the last pass finished {} ago", duration_in_words(age)),
-        None => "no pass has finished yet".to_owned(),
+        None => String::new(),
     };
+    let is_incomplete = all.iter().any(|status| status.last.is_none());
 
     let start = async {
         call.audit("start scrub");
@@ -132,6 +138,7 @@ async fn scrub(config: &Config, node: &Node, call: &Call, fix: bool) -> Check {
         oldest.is_some_and(|age| age > config.storage.scrub_interval.0.saturating_mul(3));
     Check::new("scrub", detail)
         .warn_if(is_paused || is_overdue, format!("vsctl scrub start --node {}", node.id))
+        .unknown_if(is_incomplete, "not every disk has been scrubbed yet")
         .fix(fix, start)
         .await
 }
@@ -154,10 +161,10 @@ fn machine(node: &Node) -> [Check; 3] {
                 files < needed + SPARE_FILES_MIN,
                 "raise it: LimitNOFILE=1048576 in the unit, or `ulimit -Hn`",
             ),
-        Check::new("memory", memory.map_or("unknown".to_owned(), human_bytes)).warn_if(
+        Check::new("memory", memory.map(human_bytes).unwrap_or_default()).warn_if(
             memory.is_some_and(|bytes| bytes < MEMORY_BYTES_MIN),
             "provide at least 1 GiB, or lower gateway.cache and upload.concurrency",
-        ),
+        ).unknown_if(memory.is_none(), "cannot read the size of the memory"),
         Check::new("user", format!("vsd runs as user {user}")).warn_if(
             user.is_root(),
             "ffmpeg processes untrusted files as root: use `vsd init --user vsd` and the systemd unit",
@@ -261,35 +268,6 @@ async fn security(config: &Config, node: &Node, call: &Call, fix: bool) -> [Chec
     };
     let renew = "renew it; the files are reloaded when they change";
 
-    let secrets = [
-        root.join(TLS_FILE),
-        root.join(SEALING_FILE),
-        root.join(BROWSER_FILE),
-        root.join(ADMIN_TOKEN_FILE),
-        root.join(ADMIN_LINK_FILE),
-        config.node.token_file.clone(),
-        config.storage.key_file.clone(),
-        config.gateway.key.clone(),
-        config.search.password_file.clone(),
-        config.oidc.client_secret_file.clone(),
-    ];
-    let open: Vec<_> = secrets
-        .iter()
-        .filter_map(|file| Some((file, fs::metadata(file).ok()?.permissions().mode())))
-        .filter(|(_, mode)| mode & 0o007 != 0)
-        .collect();
-    let names: Vec<_> = open.iter().map(|(file, _)| shell_quote_path(file)).collect();
-    let close = async {
-        call.audit("close secret files");
-        open.iter().try_for_each(|(file, mode)| {
-            fs::set_permissions(file, fs::Permissions::from_mode(mode & !0o007))
-        })
-    };
-    let readable = if open.is_empty() {
-        "other users cannot read them".to_owned()
-    } else {
-        format!("every user can read {}", names.join(", "))
-    };
     let token = root.join(ADMIN_TOKEN_FILE);
 
     [
@@ -297,10 +275,7 @@ async fn security(config: &Config, node: &Node, call: &Call, fix: bool) -> [Chec
         Check::new("certificate", certificate)
             .fail_if(days == Some(0), renew)
             .warn_if(days.is_some_and(|days| days < CERTIFICATE_DAYS_MIN), renew),
-        Check::new("secret-files", readable)
-            .fail_if(!open.is_empty(), format!("chmod o= {}", names.join(" ")))
-            .fix(fix, close)
-            .await,
+        secret_files::run(config, call, fix).await,
         Check::new(
             "admin-token",
             if token.exists() {
@@ -329,23 +304,23 @@ async fn election_timing(config: &Config, node: &Node) -> Check {
     };
 
     let members = node.meta.cluster_state().members;
-    let voters = members
-        .iter()
-        .filter(|member| member.voter && member.id != node.id.0)
-        .map(|member| time(NodeId(member.id)));
-    let slowest = join_all(voters).await.into_iter().flatten().max();
+    let voters = members.iter().filter(|member| member.voter && member.id != node.id.0);
+    let times = join_all(voters.map(|member| time(NodeId(member.id)))).await;
+    let slowest = times.iter().copied().flatten().max();
 
     let timeout = duration_in_words(node.meta.election_timeout());
     let round_trip_max = config.metadata.election_timeout.0 / ROUND_TRIPS_PER_ELECTION_TIMEOUT;
-    let detail = slowest.map_or("no other voter is reachable".to_owned(), |(took, node)| {
+    let detail = slowest.map_or("there is no other voter".to_owned(), |(took, node)| {
         format!(
             "a round trip to {node} takes {}; elections begin after {timeout}",
             duration_in_words(took)
         )
     });
-    Check::new("election-timing", detail).warn_if(
-        slowest.is_some_and(|(took, _)| took > round_trip_max),
-        "raise metadata.election_timeout on all nodes, or remove `metadata` from node.roles on \
+    Check::new("election-timing", detail)
+        .warn_if(
+            slowest.is_some_and(|(took, _)| took > round_trip_max),
+            "raise metadata.election_timeout on all nodes, or remove `metadata` from node.roles on \
          distant machines",
-    )
+        )
+        .unknown_if(times.contains(&None), "not every other voter is reachable")
 }

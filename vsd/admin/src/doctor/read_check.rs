@@ -26,6 +26,7 @@ pub(crate) async fn run(store: &ChunkStore) -> Check {
             Ok(None) => {}
             Ok(Some(true)) => readable += 1,
             Ok(Some(false)) | Err(_) => {
+                dir.check_disk_soon();
                 failed.push(format!("{} ({}) cannot be read", dir.id(), dir.path().display()))
             }
         }
@@ -35,6 +36,7 @@ pub(crate) async fn run(store: &ChunkStore) -> Check {
         format!("read {} from disk, one per non-empty directory", counted(readable, "chunk"));
     Check::new("disk-read", list_or(&failed, &all_well))
         .fail_if(!failed.is_empty(), "see `dmesg`, check its cable, and replace the disk")
+        .unknown_if(readable == 0, "there is no chunk to read yet")
 }
 
 /// Returns whether a chunk could be read past the caches, or `None` if there is none.

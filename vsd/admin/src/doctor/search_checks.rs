@@ -23,7 +23,7 @@ fn state_of(index: &v1::SearchIndex) -> Check {
     let status = "vsctl search-index status";
     match index.state() {
         IndexState::Off => check("disabled on this node"),
-        IndexState::Building => check("being built"),
+        IndexState::Building => check("being built").unknown_if(true, "being built"),
         IndexState::AwaitsUpgrade => check("will be built once the upgrade is finished"),
         IndexState::Failing => check(&index.error).warn_if(
             true,

@@ -8,7 +8,7 @@ use vs_wire::v1::{
 use vsd_base::rpc::{Reply, reply, split};
 
 use crate::backup::{
-    BackupService, channels, close_again, folders, known, playlists, rows, watching,
+    BackupService, channels, close_again, folders, known, notifiers, playlists, rows, watching,
 };
 
 /// Adds the service to the routes of the node.
@@ -100,6 +100,14 @@ impl Backup for BackupService {
     ) -> Reply<v1::RestoreSourcesResponse> {
         let (call, request) = split(request)?;
         reply(playlists::restore_sources(&self.meta, &call, request).await)
+    }
+
+    async fn restore_notifiers(
+        &self,
+        request: Request<v1::RestoreNotifiersRequest>,
+    ) -> Reply<v1::RestoreNotifiersResponse> {
+        let (call, request) = split(request)?;
+        reply(notifiers::restore(&self.meta, &call, request).await)
     }
 
     async fn list_backups(

@@ -60,6 +60,14 @@ impl Operations for OperationsService {
         reply(self.node.admin.list_disk_videos(&call.caller, request).await)
     }
 
+    async fn release_given_up(
+        &self,
+        request: Request<v1::ReleaseGivenUpRequest>,
+    ) -> Reply<v1::GivenUpReport> {
+        let (call, request) = split(request)?;
+        reply(self.release_given_up_histories(&call, request.dry_run).await)
+    }
+
     async fn get_upgrade(&self, _: Request<v1::GetUpgradeRequest>) -> Reply<v1::UpgradeStatus> {
         reply(self.upgrade.status().await)
     }

@@ -69,6 +69,26 @@ pub(super) fn find(
     problems
 }
 
+/// Lists the backups that have not run since a recovery. Each refuses to until it is claimed.
+pub(super) fn of_paused(
+    notes: &OperatorNotes,
+    recovered_ms: Option<u64>,
+    now_ms: u64,
+) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for KnownBackup { place, run_ms, .. } in in_use(&notes.backups, now_ms) {
+        if *run_ms < recovered_ms {
+            let what = format!(
+                "the backup in {place} has not run since the recovery, so it neither copies nor heals"
+            );
+            let remedy =
+                format!("`vsctl backup create {}` shows how to resume it", shell_quote(place));
+            problems.push(Problem::warning(Subject::Backup, what, remedy).about(place));
+        }
+    }
+    problems
+}
+
 /// A backup that somebody has made by hand does not hide that the nightly one fails.
 pub(crate) fn of_nightly(nightly: &v1::BackupSchedule, now_ms: u64) -> Option<Problem> {
     let v1::BackupSchedule { bucket, last_run_ms, set_ms, error, .. } = nightly;
@@ -79,6 +99,11 @@ pub(crate) fn of_nightly(nightly: &v1::BackupSchedule, now_ms: u64) -> Option<Pr
         let what = format!("the nightly backup to {place} failed {}", ago(*last_run_ms, now_ms));
         return Some(Problem::warning(Subject::NightlyBackup, what, remedy).with_detail(error));
     }
+    if nightly.is_paused {
+        let what = format!("the nightly backup to {place} is paused since the recovery");
+        return Some(Problem::warning(Subject::NightlyBackup, what, remedy));
+    }
+
     let age_ms = now_ms.saturating_sub(*last_run_ms.max(set_ms));
     let what =
         format!("no nightly backup to {place} has finished in {}", counted(age_ms / DAY_MS, "day"));
@@ -141,6 +166,14 @@ mod tests {
         };
         assert_eq!(subjects(&notes(1), 0), []);
         assert_eq!(subjects(&notes(20), 0), [Subject::BackupDisk]);
+    }
+
+    #[test]
+    fn a_backup_is_paused_until_it_has_run_after_a_recovery() {
+        let backup = KnownBackup { run_ms: Some(days_ago(2)), ..KnownBackup::default() };
+        let notes = OperatorNotes { backups: vec![backup], ..OperatorNotes::default() };
+        let recoveries = [None, Some(days_ago(3)), Some(days_ago(1))];
+        assert_eq!(recoveries.map(|at_ms| of_paused(&notes, at_ms, NOW_MS).len()), [0, 0, 1]);
     }
 
     #[test]

@@ -8,7 +8,11 @@ use vsd_core_state::meta::View;
 
 pub(crate) fn describe(view: &View<'_>) -> Result<v1::BackupSchedule, Failure> {
     let Some(schedule) = view.backup_schedule()? else { return Ok(v1::BackupSchedule::default()) };
+    let recovered_ms = view.cluster()?.and_then(|cluster| cluster.recovered_ms);
+    let known = view.notes()?.backups.into_iter().find(|backup| backup.place == schedule.place());
+
     Ok(v1::BackupSchedule {
+        is_paused: known.is_some_and(|backup| backup.run_ms < recovered_ms),
         next_run_ms: schedule.next_run_ms(wall_ms()),
         node: schedule.folder.as_ref().map(|folder| folder.node.0),
         bucket: Some(v1::BucketInfo { place: schedule.place(), ..bucket_info(schedule.access) }),

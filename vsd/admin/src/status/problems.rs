@@ -9,13 +9,18 @@
 
 use std::{fmt::Display, time::Duration};
 
-use vs_core::{id::NodeId, state::NodeState, text::counted, unit::duration_in_words};
+use vs_core::{
+    id::NodeId,
+    state::NodeState,
+    text::{counted, shell_quote},
+    unit::{duration_in_words, human_bytes},
+};
 use vs_wire::{WorkStatus, v1};
 use vsd_core_state::meta::{
     TableError, View,
     table::{
         COMMAND_VERSION, DirRecord, DirState, Role, UpgradeRecord, UploadPhase, UploadRecord,
-        sinks::SinkRecord,
+        notes::OperatorNotes, sinks::SinkRecord,
     },
 };
 
@@ -45,6 +50,7 @@ pub enum Subject {
     Redundancy,
     Survival,
     Videos,
+    GivenUp,
     Uploads,
     Tiers,
     Repair,
@@ -73,6 +79,7 @@ impl Subject {
             Self::Redundancy => "redundancy",
             Self::Survival => "survival",
             Self::Videos => "videos",
+            Self::GivenUp => "given-up",
             Self::Uploads => "uploads",
             Self::Tiers => "tiers",
             Self::Repair => "repair",
@@ -304,7 +311,10 @@ pub(crate) fn of_metadata(members: &[&v1::NodeInfo]) -> Vec<Problem> {
         if let Some(journal) = report.journal.as_ref().filter(|it| !it.faults.is_empty()) {
             let faults = journal.faults.join("; ");
             let remedy = "free some space there, or replace the disk";
-            problems.push(if journal.dirs.is_empty() {
+            problems.push(if journal.dirs.is_empty() && journal.is_optional {
+                let what = format!("{id} cannot write its metadata journal ({faults})");
+                Problem::warning(Subject::Metadata, what, remedy)
+            } else if journal.dirs.is_empty() {
                 let what = format!(
                     "uploads are blocked because {id} cannot write its metadata journal ({faults})"
                 );
@@ -325,6 +335,36 @@ pub(crate) fn of_metadata(members: &[&v1::NodeInfo]) -> Vec<Problem> {
         }
     }
     problems
+}
+
+/// Videos on a node's disks that only a given-up history has.
+pub(crate) fn of_given_up(node: &v1::NodeInfo) -> Option<Problem> {
+    let id = NodeId(node.id);
+    let report = node.report.as_ref()?;
+    let what = match report.given_up? {
+        v1::GivenUpReport { videos: 0, unreadable_journals: 0, unnamed_bytes, .. } => {
+            return (unnamed_bytes > 0).then(|| of_unnamed_chunks(id, unnamed_bytes));
+        }
+        v1::GivenUpReport { videos: 0, .. } => {
+            format!("{id} has an earlier journal that cannot be compared with the library")
+        }
+        v1::GivenUpReport { videos, .. } => {
+            format!(
+                "the disks of {id} have {} that this library does not know",
+                counted(videos, "video")
+            )
+        }
+    };
+
+    let dirs = report.disks.iter().flat_map(|disks| &disks.dirs);
+    let dirs = dirs.filter(|dir| dir.state() != v1::DiskState::Absent);
+    let dirs = Vec::from_iter(dirs.map(|dir| shell_quote(&dir.path))).join(" ");
+    let key = if report.encrypts { " --key-file FILE" } else { "" };
+    let remedy = format!(
+        "save them on that machine with `vsd extract {dirs}{key} --given-up --to OUT`, and add them \
+         with `vsctl upload -r OUT`; `vsctl disk release` deletes them"
+    );
+    Some(Problem::warning(Subject::GivenUp, what, remedy).about(id))
 }
 
 /// The problem that only some nodes encrypt at rest. Replicas go to any node, so one plain node
@@ -443,6 +483,28 @@ pub(crate) fn of_notifiers(sinks: &[SinkRecord]) -> Vec<Problem> {
             Problem::warning(Subject::Notifiers, what, format!("`vsctl notify test {name}`"))
                 .about(name),
         );
+    }
+    problems
+}
+
+/// Chunks of uploads that a recovery has lost, and whose journal is not on the node's disks.
+fn of_unnamed_chunks(node: NodeId, bytes: u64) -> Problem {
+    let what = format!("{node} keeps {} of uploads that a recovery has lost", human_bytes(bytes));
+    let remedy = "if a disk with a newer journal is away, mount it and restart vsd; if the videos are \
+                  in the library again, or are not needed, run `vsctl disk release`";
+    Problem::warning(Subject::GivenUp, what, remedy).about(node)
+}
+
+/// Notifiers that a restored backup had, and that were not added again.
+pub(crate) fn of_missing_notifiers(notes: &OperatorNotes) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for (name, kind) in &notes.missing_notifiers {
+        let what =
+            format!("notifier {name} ({}) was not restored, and sends no alerts", kind.as_str());
+        let remedy = format!(
+            "add it again with `vsctl notify add URL --name {name}`, or run `vsctl notify rm {name}`"
+        );
+        problems.push(Problem::warning(Subject::Notifiers, what, remedy).about(name));
     }
     problems
 }

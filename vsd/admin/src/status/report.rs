@@ -123,6 +123,8 @@ impl AdminService {
         }
         if caller.has(Scope::Operate) {
             problems.extend(problems_for_admins(&view, &catalog)?);
+            let members = status.nodes.iter().filter(|node| !node.is_removed());
+            problems.extend(members.filter_map(problems::of_given_up));
         }
 
         problems.sort_by_key(|problem| Reverse(problem.severity));
@@ -259,13 +261,14 @@ impl AdminService {
 /// Lists the problems that name places outside the library.
 fn problems_for_admins(view: &View<'_>, catalog: &Catalog) -> Result<Vec<Problem>, Failure> {
     let added_until = |at_ms| catalog.added_after(0) - catalog.added_after(at_ms);
-    let mut problems = backup_problems::find(
-        &view.notes()?,
-        &backup_schedule::describe(view)?,
-        added_until,
-        wall_ms(),
-    );
+    let notes = view.notes()?;
+    let recovered_ms = view.cluster()?.and_then(|cluster| cluster.recovered_ms);
+
+    let mut problems =
+        backup_problems::find(&notes, &backup_schedule::describe(view)?, added_until, wall_ms());
+    problems.extend(backup_problems::of_paused(&notes, recovered_ms, wall_ms()));
     problems.extend(problems::of_notifiers(&view.sinks()?));
+    problems.extend(problems::of_missing_notifiers(&notes));
     Ok(problems)
 }
 

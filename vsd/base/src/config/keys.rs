@@ -88,7 +88,7 @@ pub enum LogFormat {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum JournalMode {
-    /// While it is the only voter.
+    /// While it is a voter. Uploads wait for it only while it is the only one.
     Auto,
     On,
     Off,

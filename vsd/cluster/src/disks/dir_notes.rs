@@ -10,6 +10,8 @@ use vsd_store::storage::{
     identity::{IDENTITY, IS_RETIRED},
 };
 
+use crate::journal::given_up::archive;
+
 const HEALED_FILE: &str = "healed.toml";
 
 #[derive(Default, Serialize, Deserialize)]
@@ -43,7 +45,12 @@ impl DirNotes {
             self.healed_chunks = chunks;
         }
 
-        if is_draining && !self.is_retired && dir.stats().chunks == 0 {
+        // The journal of a given-up history does not move with its chunks, so the disk is needed until it is released.
+        if is_draining
+            && !self.is_retired
+            && dir.stats().chunks == 0
+            && archive::list(dir.path()).is_empty()
+        {
             write(dir.path(), IS_RETIRED, "")?;
             self.is_retired = true;
         }

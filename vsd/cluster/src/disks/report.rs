@@ -85,6 +85,7 @@ pub(super) fn describe(
             id: dir.id().0,
             path: dir.path().display().to_string(),
             disk: store.topology().places[at].disk_name.clone(),
+            is_disk_unknown: !store.topology().places[at].is_identified,
             failure_domain: view.disk.0 as u64,
             state: state_of(&view, notes[at]).into(),
             total_bytes: view.capacity_bytes,

@@ -4,6 +4,7 @@
 //! Invariants:
 //! - DUR-2: decisions are made by linearizable reads only. Without a quorum nothing is deleted.
 //! - JRN-2: a delete waits until the metadata journal has the state that decided on it.
+//! - REC-3: the chunks of a video that only a given-up history has are kept.
 //! - Deletes come in small groups, each followed by a pause as long as itself, so that a PUT waits
 //!   for little more than its own fsync.
 //! - It may be stopped at any moment: nothing of a pass is stored.
@@ -36,6 +37,8 @@ use vsd_store::storage::{
     store::{ChunkStore, GcStats},
 };
 
+use crate::journal::given_up::keeper::GivenUpKeeper;
+
 /// How often the setting `drop.delay` is read.
 const POLL: Duration = Duration::from_secs(1);
 
@@ -59,7 +62,12 @@ struct GcCounters {
 
 impl GarbageCollector {
     /// Starts garbage collection of `store` in a task.
-    pub fn start(meta: Meta, store: Arc<ChunkStore>, node: NodeId) -> Self {
+    pub fn start(
+        meta: Meta,
+        store: Arc<ChunkStore>,
+        given_up: Arc<GivenUpKeeper>,
+        node: NodeId,
+    ) -> Self {
         let counters = Arc::<GcCounters>::default();
         let stop = CancellationToken::new();
         let task = GcTask {
@@ -68,6 +76,7 @@ impl GarbageCollector {
             candidates: GcCandidates::default(),
             meta,
             store,
+            given_up,
             node,
             began: Instant::now(),
             counters: Arc::clone(&counters),
@@ -131,6 +140,7 @@ enum GcError {
 struct GcTask {
     meta: Meta,
     store: Arc<ChunkStore>,
+    given_up: Arc<GivenUpKeeper>,
     node: NodeId,
     began: Instant,
     planner: GcPlanner,
@@ -255,7 +265,8 @@ impl GcTask {
     async fn delete_unneeded(&mut self, keys: &[ChunkKey], decided_at: u64) {
         // What is held back here is found again by the next pass.
         let journaled = self.meta.flush_journal(self.decided_by).await;
-        let keys = deletable(keys, &journaled, self.meta.local().view());
+        let mut keys = deletable(keys, &journaled, self.meta.local().view());
+        self.given_up.retain_deletable(&mut keys);
 
         let began = Instant::now();
         let GcStats { dropped, dropped_bytes, outdated, failed } =

@@ -27,6 +27,7 @@
 use std::{
     fs::{self, File, OpenOptions},
     io::{self, ErrorKind, Read, Write},
+    os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
 };
 
@@ -221,6 +222,8 @@ impl DataDir {
             create_dir_synced(&root.join(part)).map_err(|error| data_dir_error(root, &error))?;
         }
 
+        restrict_metadata(root);
+
         let mut data = Self { root: root.to_owned(), identity, _lock: lock };
         data.upgrade()?;
         data.repair_identity();
@@ -372,7 +375,21 @@ pub(super) fn set_aside(root: &Path, name: &str) -> io::Result<Option<PathBuf>> 
     }
     fs::rename(&meta, &aside)?;
     create_dir_synced(&meta)?;
+    restrict_metadata(root);
     Ok(Some(aside))
+}
+
+/// Lets only the node's user enter the spool and every folder of metadata, including those that were
+/// set aside. They hold videos, titles and password hashes.
+pub(super) fn restrict_metadata(root: &Path) {
+    for entry in fs::read_dir(root).into_iter().flatten().flatten() {
+        let is_private = entry.file_name() == "spool"
+            || entry.file_name().as_encoded_bytes().starts_with(b"meta");
+        if is_private && entry.path().is_dir() {
+            // Some file systems have no modes. `vsctl doctor` warns of them.
+            let _ = fs::set_permissions(entry.path(), fs::Permissions::from_mode(0o700));
+        }
+    }
 }
 
 /// Moves the metadata of a loaded snapshot into place.
@@ -404,6 +421,7 @@ pub fn create_from_snapshot(
     }
 
     let loaded = load(&folder)?;
+    restrict_metadata(root);
     File::open(root)
         .and_then(|dir| dir.sync_all())
         .map_err(|error| data_dir_error(root, &error))?;

@@ -92,6 +92,7 @@ impl Replacement {
             create_dir_synced(&root.join("meta"))?;
             let old = set_aside(root, "meta.before-recovery")?;
             fs::rename(self.staging_dir(), root.join("meta"))?;
+            data_dir::restrict_metadata(root);
             File::open(root)?.sync_all()?;
             Ok(old)
         };

@@ -7,10 +7,12 @@ use std::{
 };
 
 use tokio::{sync::Mutex, task::spawn_blocking, time::timeout};
+use vs_wire::v1;
+use vsd_base::system::{as_millis, wall_ms};
 use vsd_core_cluster::journal::{
     format::{JournalOwner, NodeContext},
     position::LogPosition,
-    writer::JournalWriter,
+    writer::{JournalWriter, ReadBack},
 };
 use vsd_core_engine::{copies::dirs::DiskId, storage::cipher::KeyRing};
 use vsd_meta::service::journal::CommittedMetadata;
@@ -35,7 +37,13 @@ pub(super) struct Holder<'a> {
     writer: Arc<Mutex<JournalWriter<RealDisk>>>,
     /// The length of its journal files.
     pub(super) stored_bytes: u64,
+    /// When the journal was last read back. `None` makes the next write do so.
     verified_at: Option<Instant>,
+    /// Whether a write has succeeded since the start. Damage before that may be a torn write.
+    has_written: bool,
+    /// Whether damage was found after that.
+    has_rotted: bool,
+    has_current_twin: bool,
     /// Why and when the last write failed, if it did.
     pub(super) failure: Option<(io::Error, Instant)>,
     /// The bytes of chunks that the directory had taken when it last recorded a position.
@@ -60,6 +68,9 @@ impl<'a> Holder<'a> {
             writer: Arc::new(Mutex::new(writer)),
             stored_bytes: 0,
             verified_at: None,
+            has_written: false,
+            has_rotted: false,
+            has_current_twin: false,
             failure: None,
             stamped_at_bytes: dir.stats().written_bytes,
             has_old_stamp: stamp::read(dir.path()).is_some(),
@@ -68,6 +79,12 @@ impl<'a> Holder<'a> {
         // A directory that cannot be listed reports that with its first write.
         holder.stored_bytes = holder.call(JournalWriter::measure).await.unwrap_or(0);
         holder
+    }
+
+    /// Keeps the present journal files, since they could not be archived.
+    pub(super) async fn spare_existing(&self) {
+        // No file is removed from a directory that cannot be listed.
+        let _ = self.call(JournalWriter::spare_existing).await;
     }
 
     pub(super) fn takes_writes(&self) -> bool {
@@ -95,13 +112,24 @@ impl<'a> Holder<'a> {
         }
 
         let written = self.call(move |writer| {
-            if verifies {
-                writer.resume()?;
-            }
-            writer.write(&*source, &context).map(|()| writer.stored_bytes())
+            let found = if verifies { writer.resume()? } else { ReadBack::Intact };
+            writer.write(&*source, &context)?;
+            Ok((found, writer.stored_bytes(), writer.has_current_twin()))
         });
         match written.await {
-            Ok(stored_bytes) => {
+            Ok((found, stored_bytes, has_current_twin)) => {
+                if found == ReadBack::Damaged && self.has_written && self.failure.is_none() {
+                    let path = self.dir.path().display();
+                    tracing::warn!(%path, "the metadata journal was damaged, and was rewritten");
+                    self.has_rotted = true;
+                }
+                if verifies && self.has_written {
+                    // The disk is awake, so this is the time for its daily read.
+                    self.dir.check_disk_soon();
+                }
+
+                self.has_written = true;
+                self.has_current_twin = has_current_twin;
                 self.stored_bytes = stored_bytes;
                 self.stamped_at_bytes = chunk_bytes;
                 self.failure = None;
@@ -113,6 +141,25 @@ impl<'a> Holder<'a> {
                 self.failure = Some((error, Instant::now()));
             }
         }
+    }
+
+    pub(super) fn read_back_next_time(&mut self) {
+        self.verified_at = None;
+    }
+
+    /// Adds what is known of the files in a directory that has taken the last write.
+    pub(super) fn add_findings_to(&self, report: &mut v1::JournalReport) {
+        let path = self.dir.path().display().to_string();
+        if self.has_rotted {
+            report.repaired_dirs.push(path.clone());
+        }
+        if !self.has_current_twin {
+            report.dirs_without_twin.push(path);
+        }
+
+        let age = self.verified_at.map_or(VERIFY_INTERVAL, |at| at.elapsed());
+        let read_back_ms = wall_ms().saturating_sub(as_millis(age));
+        report.read_back_ms = Some(report.read_back_ms.unwrap_or(u64::MAX).min(read_back_ms));
     }
 
     /// Records the position if chunks were written or deleted here since the last one, since the
@@ -165,8 +212,10 @@ impl<'a> Holder<'a> {
         done.map_err(|_| timed_out())?.map_err(io::Error::other)?
     }
 
+    /// Logs a failed call, and has the disk checked.
     fn warn(&self, error: &io::Error, what: &str) {
         tracing::warn!(path = %self.dir.path().display(), %error, "cannot {what}");
+        self.dir.check_disk_soon();
     }
 }
 

@@ -35,6 +35,7 @@ use vsd_meta::{
 use vsd_store::storage::store::ChunkStore;
 
 use super::{
+    given_up::keeper::GivenUpKeeper,
     holder::{Holder, choose},
     key_files::{self, KeyFiles},
 };
@@ -63,17 +64,24 @@ impl JournalKeeper {
         store: Arc<ChunkStore>,
         keys: KeyRing,
         key_files: KeyFiles,
+        given_up: &GivenUpKeeper,
     ) -> Self {
         let stop = CancellationToken::new();
         let stopped = stop.clone();
         let config = config.clone();
+        let unarchived = given_up.unarchived_dirs();
 
         let task = tokio::spawn(async move {
             let owner = JournalOwner { cluster: meta.cluster_id(), node: meta.node() };
             let placed = store.dirs().iter().zip(&store.topology().places);
             let holders = placed.map(|(dir, place)| Holder::open(dir, place, owner, keys.clone()));
+            let holders = join_all(holders).await;
+            for holder in holders.iter().filter(|it| unarchived.contains(it.dir.path())) {
+                holder.spare_existing().await;
+            }
+
             let task = KeeperTask {
-                holders: join_all(holders).await,
+                holders,
                 context: NodeContext {
                     key_files,
                     config: config.to_string(),
@@ -115,23 +123,33 @@ impl KeeperTask<'_> {
     async fn run(mut self, stop: &CancellationToken) {
         let mut applied = self.meta.watch_applied();
         let mut demand = self.meta.journal_barrier().demand.subscribe();
+        let mut read_backs = self.meta.journal_barrier().read_back_requests.subscribe();
         loop {
             let is_last = stop.is_cancelled();
             let demanded = if is_last { u64::MAX } else { *demand.borrow_and_update() };
             applied.mark_unchanged();
+
+            let read_back_number = *read_backs.borrow_and_update();
+            if read_back_number > self.progress.read_backs {
+                self.holders.iter_mut().for_each(Holder::read_back_next_time);
+                self.written_at = None;
+            }
+
             self.progress.failure = self.round(demanded).await.err();
+            self.progress.read_backs = read_back_number;
             self.meta.journal_barrier().progress.send_replace(self.progress.clone());
             if is_last {
                 return;
             }
 
-            // A node with other voters and no journal does not wake for each entry.
+            // A node without a journal does not wake for each entry, unless it is the only voter.
             let has_failed = self.progress.failure.is_some();
             let follows_log =
                 !has_failed && (self.meta.keeps_journal() || self.meta.is_only_voter());
             tokio::select! {
                 _ = applied.changed(), if follows_log => {}
                 _ = demand.changed(), if follows_log => {}
+                _ = read_backs.changed() => {}
                 () = self.meta.poller().sleep(if has_failed { RETRY_DELAY } else { BEAT }) => {}
                 () = stop.cancelled() => {}
             }
@@ -162,6 +180,9 @@ impl KeeperTask<'_> {
 
         if !self.is_due(&source, demanded) {
             self.progress.durable.urgent = position.index;
+            if let Some(report) = &mut self.progress.report {
+                report.is_optional = !self.meta.waits_for_journal();
+            }
             return Ok(());
         }
 
@@ -241,12 +262,14 @@ impl KeeperTask<'_> {
     }
 
     fn report(&self, written: &[usize]) -> v1::JournalReport {
-        let mut report = v1::JournalReport::default();
+        let mut report =
+            v1::JournalReport { is_optional: !self.meta.waits_for_journal(), ..Default::default() };
         for (index, holder) in self.holders.iter().enumerate() {
             let path = holder.dir.path().display();
             report.bytes += holder.stored_bytes;
             if written.contains(&index) {
                 report.dirs.push(path.to_string());
+                holder.add_findings_to(&mut report);
             } else if written.len() < COPIES {
                 let why = holder.failure.as_ref().map(|(error, _)| error.to_string());
                 report.faults.push(format!("{path}: {}", why.as_deref().unwrap_or("not writable")));

@@ -30,8 +30,12 @@ pub struct RepairerHandle {
 }
 
 /// Starts the repairer, which works until it is stopped.
+///
+/// Its first pass waits for `serving`. A pass asks the own node over its port like any other, and would take the chunks
+/// of a node that does not answer yet for unreadable.
 pub fn spawn_repairer(
     host: DaemonHost,
+    serving: impl Future<Output = ()> + Send + 'static,
     stop: CancellationToken,
 ) -> (RepairerHandle, JoinHandle<()>) {
     let repairer = Arc::new(Repairer::new(host));
@@ -47,7 +51,10 @@ pub fn spawn_repairer(
         };
 
         // A pass reads all assets without a pause, and must not hold up the calls of clients.
-        let mut running = Box::pin(repairer.run());
+        let mut running = Box::pin(async {
+            serving.await;
+            repairer.run().await
+        });
         let running = std::future::poll_fn(|context| {
             tokio::task::block_in_place(|| running.as_mut().poll(context))
         });

@@ -28,7 +28,7 @@ use super::{
     address::{Address, HIDDEN_QUERY},
     link::{Link, check_has_secrets},
     notify::channel::Channel,
-    status::{describe, describe_all},
+    status::{describe, describe_all, describe_missing},
     webhook::signing_key,
 };
 use crate::{cloud_event::Message, service::EventService};
@@ -88,6 +88,14 @@ impl EventService {
     ) -> Result<v1::Sink, Failure> {
         let name = request.name.clone();
         let state = self.meta.read().await?;
+        if let Some(kind) = state.view().notes()?.missing_notifiers.remove(&name)
+            && request.action() == SinkAction::Remove
+        {
+            let command = EventsCommand::SinkRemove { name };
+            self.change_sink(call, &request.name, "remove", command, request.dry_run).await?;
+            return Ok(describe_missing(request.name, kind));
+        }
+
         let sink = match find_sink(&state.view(), &name) {
             // An earlier attempt of this call has removed it.
             Err(_) if previous_response(&state.view(), call)?.is_some() => {

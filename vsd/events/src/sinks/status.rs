@@ -3,15 +3,32 @@
 use vs_core::error::Failure;
 use vs_wire::v1::{self, SinkState};
 use vsd_base::{metrics::Metrics, system::wall_ms};
-use vsd_core_state::meta::{View, table::sinks::SinkRecord};
+use vsd_core_state::meta::{
+    View,
+    table::sinks::{NotifierKind, SinkRecord},
+};
 
 use super::{address::Address, link::check_has_secrets};
 
 pub fn describe_all(view: &View<'_>) -> Result<v1::Sinks, Failure> {
     let all: Vec<_> =
         view.sinks()?.into_iter().map(|sink| describe(view, sink)).collect::<Result<_, _>>()?;
-    let (notifiers, items) = all.into_iter().partition(|sink| sink.notifier.is_some());
+    let (mut notifiers, items): (Vec<_>, _) =
+        all.into_iter().partition(|sink| sink.notifier.is_some());
+
+    let missing = view.notes()?.missing_notifiers.into_iter();
+    notifiers.extend(missing.map(|(name, kind)| describe_missing(name, kind)));
     Ok(v1::Sinks { items, notifiers })
+}
+
+/// Describes a notifier of which a restore has brought back only the name and the kind.
+pub(super) fn describe_missing(name: String, kind: NotifierKind) -> v1::Sink {
+    v1::Sink {
+        name,
+        state: SinkState::NeedsSecret.into(),
+        notifier: Some(v1::NotifierInfo { kind: kind.as_str().to_owned(), ..Default::default() }),
+        ..Default::default()
+    }
 }
 
 pub(super) fn describe(view: &View<'_>, sink: SinkRecord) -> Result<v1::Sink, Failure> {

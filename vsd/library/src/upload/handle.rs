@@ -110,7 +110,9 @@ impl Uploader {
             Err(failure) if failure.code == ErrorCode::NotFound => {
                 match self.latest_upload_of(&call.caller, id).await? {
                     Some(upload) => self.describe_upload(call, &upload.to_string()).await,
-                    None => Err(failure.hint("an upload is forgotten after upload.remember; GET /videos/ID has the status of a video")),
+                    None => Err(failure.hint(
+                        "an upload is forgotten after upload.remember; GET /videos/ID has the status of a video",
+                    )),
                 }
             }
             described => described,

@@ -10,9 +10,9 @@
 //! Invariant: the bytes below the offset that a client gets survive a power cut.
 
 use std::{
-    fs::{self, File, OpenOptions},
+    fs::{self, DirBuilder, File, OpenOptions},
     io::{self, ErrorKind, Read},
-    os::unix::fs::FileExt,
+    os::unix::fs::{DirBuilderExt, FileExt},
     path::{Path, PathBuf},
     sync::{Arc, Mutex},
     time::{Duration, Instant},
@@ -116,7 +116,7 @@ impl Spool {
     /// say so.
     pub fn set_aside_unreadable(&self, aside: &Path) -> io::Result<()> {
         for upload in self.uploads()?.into_iter().filter(|upload| self.cipher(*upload).is_err()) {
-            fs::create_dir_all(aside)?;
+            DirBuilder::new().recursive(true).mode(0o700).create(aside)?;
             for file in
                 [self.marker(upload), self.path(upload), self.sidecars(upload), self.tags(upload)]
             {

@@ -1,6 +1,6 @@
 //! Lists the damaged videos that a backup or a watched folder should upload again.
 //!
-//! Nothing is listed while a node or a disk is only away. An unmounted disk would otherwise have all
+//! Nothing is listed while a node, a disk or its tier is only away. An unmounted disk would otherwise have all
 //! its videos uploaded again, onto disks that may have no room for them.
 
 use vs_core::{error::Failure, id::NodeId, limit::PAGE_ITEMS_MAX, state::NodeState};
@@ -14,7 +14,7 @@ use vsd_core_state::{
 use super::service::Library;
 
 impl Library {
-    /// Lists the videos whose assets come after the id `after`. Those in the trash are left out.
+    /// Lists the videos whose assets come after the id `after`.
     #[boxed]
     pub async fn list_healable_videos(
         &self,
@@ -31,13 +31,17 @@ impl Library {
 
         let mut page = v1::HealableVideos::default();
         for id in damaged {
-            // Objects that are missing from a tier can often be put back.
-            let Some(asset) = view.asset(id)?.filter(|asset| asset.tier().is_none()) else {
+            let Some(asset) = view.asset(id)? else { continue };
+
+            // Like a disk, a tier that is away may return with all its objects.
+            let tier = asset.tier().map(|tier| view.tier(tier)).transpose()?.flatten();
+            if tier.is_some_and(|tier| !tier.is_readable()) {
                 continue;
-            };
+            }
+
             let sha256 = asset.sha256.map(|hash| hash.to_string()).unwrap_or_default();
             for video in view.videos_of(id, PAGE_ITEMS_MAX)? {
-                if video.trashed.is_none() && visibility.sees(&video) {
+                if visibility.sees(&video) {
                     page.items.push(v1::HealableVideo {
                         id: video.id.to_string(),
                         asset: id.0,

@@ -70,7 +70,13 @@ pub fn scheme_warnings(view: &View<'_>, scheme: Scheme) -> Result<Vec<String>, F
     let Some(warning) = scheme.single_parity_warning() else { return Ok(Vec::new()) };
 
     let mut warnings = vec![warning];
-    if RedundancyPolicy::from_settings(*view)?.storage_nodes <= scheme.width() {
+    let nodes = RedundancyPolicy::from_settings(*view)?.storage_nodes;
+    if nodes < scheme.width() {
+        warnings.push(format!(
+            "it needs {} nodes, so videos get replicas while there are only {nodes}",
+            scheme.width()
+        ));
+    } else if nodes == scheme.width() {
         warnings.push(format!(
             "with only {} nodes, the parity of a failed node cannot be rebuilt until it is back or replaced",
             scheme.width()

@@ -10,7 +10,7 @@ use rocksdb::{BlockBasedOptions, Cache, DB, DBCompressionType, DBRecoveryMode, L
 use vs_core::error::{ErrorCode, Failure};
 use vsd_base::files::{NO_INODES, NO_INODES_HINT, is_out_of_inodes};
 
-use super::types::LogId;
+use super::{torn_wal::has_only_torn_tail, types::LogId};
 
 /// Memory for writes that are not in a file yet, for each of up to two buffers of a database.
 const WRITE_BUFFER_BYTES: usize = 8 << 20;
@@ -110,7 +110,7 @@ pub(crate) fn options() -> Options {
     options.set_keep_log_file_num(2);
     options.set_log_level(LogLevel::Warn);
 
-    // a crash may tear the last record; damage before it, or a missing file, is an error
+    // A crash may cut the last record short. Damage before it, or a missing file, is an error.
     options.set_wal_recovery_mode(DBRecoveryMode::TolerateCorruptedTailRecords);
     options.set_track_and_verify_wals_in_manifest(true);
     options.set_paranoid_checks(true);
@@ -143,6 +143,22 @@ pub(crate) fn state_options() -> Options {
     options
         .get_options_from_string(format!("memtable_op_scan_flush_trigger={SKIPPED_MAX}"))
         .expect("the version of RocksDB is fixed, and has this option")
+}
+
+/// Opens the database of the log with `open`. A last record with unwritten sectors is dropped.
+pub(crate) fn open_log(
+    path: &Path,
+    open: impl Fn(Options) -> Result<DB, OpenError>,
+) -> Result<DB, OpenError> {
+    match open(options()) {
+        Err(OpenError::Damaged { .. }) if has_only_torn_tail(path) => {
+            tracing::warn!("the last write to the Raft log was torn by a crash, and is dropped");
+            let mut options = options();
+            options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
+            open(options)
+        }
+        opened => opened,
+    }
 }
 
 /// Opens a database. Unsynced writes of an earlier process are durable afterwards.

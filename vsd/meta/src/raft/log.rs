@@ -92,7 +92,7 @@ pub(crate) enum LogError {
 impl RaftLog {
     /// Opens the log and reads all of it: damage is found now rather than when a follower asks.
     pub(crate) fn open(path: &Path, state: StateStore) -> Result<Self, OpenError> {
-        let db = Arc::new(database::open(path, &database::options())?);
+        let db = Arc::new(database::open_log(path, |options| database::open(path, &options))?);
         let syncer = Syncer::start(db.clone()).map_err(OpenError::io(path))?;
         let written = AtomicU64::new(0);
         let log = Self(Arc::new(Shared { db, path: path.to_owned(), state, syncer, written }));
@@ -219,7 +219,7 @@ impl OfflineLog {
     /// Reads all of a log and changes nothing.
     pub(crate) fn read(path: &Path) -> Result<Self, OpenError> {
         let damaged = |error: LogError| OpenError::damaged(path, error);
-        let db = database::open_read_only(path, database::options())?;
+        let db = database::open_log(path, |options| database::open_read_only(path, options))?;
         let entries = verify_entries(&db).map_err(|why| OpenError::damaged(path, why))?;
         let purged = get(&db, PURGED).map_err(damaged)?;
         let last = last(&db).map_err(damaged)?;
@@ -284,7 +284,7 @@ impl<'a> LogReader<'a> {
 
 /// Writes a vote into the log of a stopped node, which is created if it does not exist.
 pub(crate) fn write_vote(path: &Path, vote: Vote) -> Result<(), OpenError> {
-    let db = database::open(path, &database::options())?;
+    let db = database::open_log(path, |options| database::open(path, &options))?;
     let written = db.put(VOTE, codec::encode(&vote)).and_then(|()| db.flush_wal(true));
     written.map_err(|error| OpenError::damaged(path, error))
 }

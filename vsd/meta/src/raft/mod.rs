@@ -23,4 +23,5 @@ pub mod snapshot_file;
 pub(crate) mod snapshots;
 pub mod staged;
 pub(crate) mod state;
+mod torn_wal;
 pub(crate) mod types;

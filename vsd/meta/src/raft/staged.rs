@@ -1,13 +1,17 @@
 //! Builds the metadata folder for `vsd recover --from-disks`, beside the one that it replaces.
+//! Other histories are built the same way, in order to be read.
 //!
 //! The state comes from the journal, or from what is left in the old folder. That one is only read.
 
 use std::{
     collections::BTreeMap,
-    fs, io,
+    fs::DirBuilder,
+    io,
+    os::unix::fs::DirBuilderExt,
     path::{Path, PathBuf},
 };
 
+use openraft::EntryPayload;
 use rocksdb::WriteBatch;
 use vs_core::{codec, id::NodeId};
 use vsd_base::opaque_debug;
@@ -17,7 +21,7 @@ use vsd_core_cluster::journal::{
     replay::ReplayTarget,
     writer::for_each_row_page,
 };
-use vsd_core_state::meta::{TableError, View, table::DirRecord};
+use vsd_core_state::meta::{Command, KvStore, TableError, View, table::DirRecord};
 
 use super::{
     database::{OpenError, check_log_matches_state},
@@ -100,6 +104,7 @@ pub struct StagedSummary {
 pub struct StagedMetadata {
     dir: PathBuf,
     generation: Generation,
+    skips_purges: bool,
 }
 
 opaque_debug!(StagedMetadata);
@@ -108,8 +113,26 @@ impl StagedMetadata {
     /// Creates an empty state in a new folder.
     pub fn create(dir: &Path) -> Result<Self, OpenError> {
         let root = dir.join("state");
-        fs::create_dir_all(&root).map_err(OpenError::io(&root))?;
-        Ok(Self { dir: dir.to_owned(), generation: open_generation(&root, 1)? })
+        DirBuilder::new()
+            .recursive(true)
+            .mode(0o700)
+            .create(&root)
+            .map_err(OpenError::io(&root))?;
+        Ok(Self {
+            dir: dir.to_owned(),
+            generation: open_generation(&root, 1)?,
+            skips_purges: false,
+        })
+    }
+
+    /// Makes a replay keep every video that it has seen. Such a state is only good for reading them.
+    #[must_use]
+    pub fn without_purges(self) -> Self {
+        Self { skips_purges: true, ..self }
+    }
+
+    pub fn tables(&self) -> impl KvStore + '_ {
+        self.generation.tables()
     }
 
     /// Describes the state as `node` sees it.
@@ -156,8 +179,28 @@ impl ReplayTarget for StagedMetadata {
         for batch in entries.chunks(BATCH_ENTRIES) {
             let decoded: Result<Vec<LogEntry>, _> =
                 batch.iter().map(|entry| codec::decode(&entry.bytes)).collect();
-            self.apply_decoded(&decoded.map_err(io::Error::other)?)?;
+            let mut decoded = decoded.map_err(io::Error::other)?;
+
+            for entry in &mut decoded {
+                if self.skips_purges
+                    && let EntryPayload::Normal(normal) = &mut entry.payload
+                {
+                    remove_purges(&mut normal.command);
+                }
+            }
+            self.apply_decoded(&decoded)?;
         }
         Ok(())
+    }
+}
+
+/// Replaces the commands that delete videos. Housekeeping empties the trash.
+fn remove_purges(command: &mut Command) {
+    match command {
+        Command::Batch { entries } => {
+            entries.iter_mut().for_each(|entry| remove_purges(&mut entry.command));
+        }
+        Command::VideoPurge { .. } | Command::Housekeep { .. } => *command = Command::Mark,
+        _ => {}
     }
 }

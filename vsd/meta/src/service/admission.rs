@@ -199,6 +199,7 @@ impl MetaNode {
             subject: join.addr.clone(),
             outcome: outcome.to_owned(),
             is_refusal: answer.is_err(),
+            targets: Some(Default::default()),
         });
     }
 

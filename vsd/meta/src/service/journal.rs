@@ -96,6 +96,11 @@ impl Meta {
         self.inner.keeps_journal()
     }
 
+    /// Whether uploads and deletes wait for this node's journal.
+    pub fn waits_for_journal(&self) -> bool {
+        self.inner.waits_for_journal()
+    }
+
     pub fn journal_barrier(&self) -> &JournalBarrier {
         &self.inner.journal
     }
@@ -221,6 +226,19 @@ impl MetaNode {
 
     fn keeps_journal(&self) -> bool {
         match self.journal.mode {
+            JournalMode::Auto => {
+                let members = self.leadership.metrics().membership_config;
+                members.voter_ids().any(|voter| voter == self.node.0)
+            }
+            JournalMode::On => true,
+            JournalMode::Off => false,
+        }
+    }
+
+    /// One of several voters keeps the journal without waiting for it, so that its disks can neither
+    /// slow down nor stop a cluster which has the metadata on other machines.
+    fn waits_for_journal(&self) -> bool {
+        match self.journal.mode {
             JournalMode::Auto => self.sole_voter() == Some(self.node),
             JournalMode::On => true,
             JournalMode::Off => false,
@@ -229,12 +247,12 @@ impl MetaNode {
 
     pub(super) async fn wait_for_own_journal(&self, mark: JournalMark) -> Result<(), Failure> {
         self.guard.check()?;
-        if !self.keeps_journal() {
+        if !self.waits_for_journal() {
             return Ok(());
         }
 
         // The cluster may get more voters during the wait.
         let waited = self.journal.wait_for(mark).await;
-        if self.keeps_journal() { waited } else { Ok(()) }
+        if self.waits_for_journal() { waited } else { Ok(()) }
     }
 }

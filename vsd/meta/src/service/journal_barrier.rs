@@ -45,6 +45,8 @@ pub struct JournalProgress {
     pub failure: Option<Failure>,
     /// `None` while the node keeps no journal.
     pub report: Option<v1::JournalReport>,
+    /// The number of the last request to read the journal back that was carried out.
+    pub read_backs: u64,
 }
 
 /// The channels between the writer of the journal and those who wait for it.
@@ -54,11 +56,32 @@ pub struct JournalBarrier {
     pub progress: watch::Sender<JournalProgress>,
     /// The index up to which somebody needs all entries.
     pub demand: watch::Sender<u64>,
+    /// Counts the requests to read the journal back.
+    pub read_back_requests: watch::Sender<u64>,
 }
 
 impl JournalBarrier {
     pub(super) fn new(mode: JournalMode) -> Self {
-        Self { mode, progress: watch::Sender::default(), demand: watch::Sender::new(0) }
+        Self {
+            mode,
+            progress: watch::Sender::default(),
+            demand: watch::Sender::new(0),
+            read_back_requests: watch::Sender::new(0),
+        }
+    }
+
+    /// Has the journal read back from its disks, and replaced if it is damaged. Returns whether that
+    /// was done in time.
+    pub async fn read_back(&self, wait_max: Duration) -> bool {
+        let mut number = 0;
+        self.read_back_requests.send_modify(|requests| {
+            *requests += 1;
+            number = *requests;
+        });
+
+        let mut progress = self.progress.subscribe();
+        let done = timeout(wait_max, progress.wait_for(|now| now.read_backs >= number)).await;
+        matches!(done, Ok(Ok(_)))
     }
 
     pub(super) async fn wait_for(&self, mark: JournalMark) -> Result<(), Failure> {

@@ -5,7 +5,7 @@
 //! - Whatever may be missing is named first, and needs `--accept-loss`.
 //! - It is refused while another node leads the cluster.
 //! - It begins a new incarnation, so chunks that the recovered metadata does not know are kept. After
-//!   a fork that does not hold for the asset ids that both histories have used.
+//!   a fork, both histories have used some asset ids, and the journal of the other one keeps those.
 
 use std::{
     collections::BTreeSet,
@@ -37,7 +37,7 @@ use vsd_cluster::{
     },
 };
 use vsd_core_cluster::journal::{format::JournalOwner, position::Divergence, reader::ScanDepth};
-use vsd_core_state::meta::table::COMMAND_VERSION;
+use vsd_core_state::meta::View;
 use vsd_meta::{
     raft::{
         offline::OwnDisks,
@@ -53,7 +53,9 @@ use vsd_store::storage::key_file::load_keys;
 
 use super::{
     args::RecoverArgs,
+    forks::OtherHistory,
     guards::{confirm, probe_others},
+    rehearsal,
     source::{Loss, Sources},
 };
 use crate::commands::{file_owner::FileOwner, stopped_node::lock_path};
@@ -68,6 +70,7 @@ pub(super) fn run(args: &RecoverArgs, named: &[PathBuf], given: &Config) -> Resu
         config.storage.dirs = distinct_absolute(named).into_iter().collect();
     }
     let root = &config.node.data_dir;
+    let configured = Vec::from_iter(distinct_absolute(&given.storage.dirs));
 
     // This names a running node, which the locks of the chunk directories cannot.
     drop(data_dir::lock_read_only(root)?);
@@ -79,8 +82,11 @@ pub(super) fn run(args: &RecoverArgs, named: &[PathBuf], given: &Config) -> Resu
 
     if args.dry_run {
         let scratch = scratch_dir()?;
-        let plan = Plan::build(&config, &survey, &disks, scratch.path())?;
-        return plan.map_or_else(|| report_intact(root), |plan| print(&plan.describe(root)));
+        if let Some(plan) = Plan::build(&config, &configured, &survey, &disks, scratch.path())? {
+            return print(&plan.describe(root));
+        }
+        rehearsal::run(&survey, disks.owner.node, &configured, scratch.path())?;
+        return report_intact(root);
     }
 
     let file_owner = FileOwner::of_recovered_node(&config, args.user.as_deref())?;
@@ -88,13 +94,15 @@ pub(super) fn run(args: &RecoverArgs, named: &[PathBuf], given: &Config) -> Resu
         Replacement::begin(root, &format!("vsd recover, process {}", std::process::id()))?;
     // If the state cannot be rebuilt from the log, the journal is all that there is.
     let _ = rebuild_state_if_damaged(&root.join("meta"));
-    let Some(plan) = Plan::build(&config, &survey, &disks, &replacement.staging_dir())? else {
+    let Some(plan) =
+        Plan::build(&config, &configured, &survey, &disks, &replacement.staging_dir())?
+    else {
         return report_intact(root);
     };
 
     let _ = write!(io::stderr(), "{}", plan.describe(root));
     if !args.accept_loss {
-        check_no_loss(&plan.losses)?;
+        plan.check_no_loss()?;
     }
     confirm(args.yes, disks.owner.cluster)?;
 
@@ -127,12 +135,17 @@ struct Plan {
     uses_journal: bool,
     key_files: KeyFiles,
     losses: Vec<Loss>,
+    /// The other sides of a fork.
+    other_histories: Vec<OtherHistory>,
+    /// Whether the node would keep all their videos, so that `vsd extract` can save them.
+    keeps_other_histories: bool,
 }
 
 impl Plan {
     /// Builds the newest state in `staging_dir`. Returns `None` if the node needs no recovery.
     fn build(
         config: &Config,
+        configured: &[PathBuf],
         survey: &DiskSurvey,
         disks: &OwnDisks,
         staging_dir: &Path,
@@ -143,15 +156,33 @@ impl Plan {
             return Ok(None);
         }
 
-        let (staged, summary) = stage(&sources, disks.owner, staging_dir)?;
+        let (staged, summary) = sources.stage(disks.owner.node, staging_dir)?;
         let uses_journal = sources.uses_journal();
         let key_files = match survey.context() {
             Some(context) if uses_journal => context.key_files.clone(),
             _ => survey.current_key_files(),
         };
-        let losses = sources.losses(&summary);
-        let mut plan =
-            Self { staged, summary, owner: disks.owner, uses_journal, key_files, losses };
+        let losses = sources.losses(&summary, configured);
+
+        let mut other_histories = Vec::new();
+        if losses.iter().any(|loss| matches!(loss, Loss::Fork)) {
+            other_histories =
+                OtherHistory::find_all(View::new(&staged.tables()), &sources, staging_dir)?;
+        }
+        let keeps_other_histories = !other_histories.is_empty()
+            && other_histories.iter().all(OtherHistory::is_kept)
+            && sources.is_each_fork_journaled();
+
+        let mut plan = Self {
+            staged,
+            summary,
+            owner: disks.owner,
+            uses_journal,
+            key_files,
+            losses,
+            other_histories,
+            keeps_other_histories,
+        };
 
         let peers = plan.probe_peers(config)?;
         plan.check_cluster_is_down(&peers)?;
@@ -222,33 +253,38 @@ impl Plan {
         for loss in &self.losses {
             text += &format!("! {}\n", sanitize(&loss.to_string()));
         }
+        text.extend(self.other_histories.iter().map(OtherHistory::describe));
         text
     }
-}
 
-/// Copies the newest state into `staging_dir`, and checks that this release can run it.
-fn stage(
-    sources: &Sources<'_>,
-    owner: JournalOwner,
-    staging_dir: &Path,
-) -> Result<(StagedMetadata, StagedSummary), Failure> {
-    let mut staged = StagedMetadata::create(staging_dir)?;
-    sources.copy_into(&mut staged).map_err(|error| {
-        Failure::new(
-            ErrorCode::DataDir,
-            format!("cannot build the metadata in {}", staging_dir.display()),
-        )
-        .because(error)
-        .because("nothing was changed")
-        .hint("check that the disk has free space, and that this vsd is not older than the one that wrote the library")
-    })?;
+    fn check_no_loss(&self) -> Result<(), Failure> {
+        let go_on = "add `--accept-loss`, which keeps all chunks";
 
-    let summary = staged.summarize(owner.node)?;
-    if summary.version > COMMAND_VERSION {
-        let what = format!("the library has cluster version {}", summary.version);
-        return Err(Failure::new(ErrorCode::NotSupported, what).hint("run the newer release"));
+        let fork = self.losses.iter().find(|loss| matches!(loss, Loss::Fork));
+        let hint = match fork.or(self.losses.last()) {
+            None => return Ok(()),
+            Some(Loss::Fork) if self.keeps_other_histories => {
+                "add `--accept-loss`; the node keeps the videos of the \
+                 other history, and `vsctl status` then shows how to add them"
+                    .to_owned()
+            }
+            // Both histories have used the same asset ids, and no journal says which chunks are whose.
+            Some(Loss::Fork) => "copy the data directory and the chunk directories first, because \
+                 `--accept-loss` discards the other history and its chunks"
+                .to_owned(),
+            Some(Loss::Witness(rollback)) => rollback.remedy(),
+            Some(Loss::OtherVoters) => {
+                format!("start them and run `vsd rejoin`; if they are all lost, {go_on}")
+            }
+            Some(Loss::AbsentDir(_)) => {
+                format!("mount it and specify all directories; if it is lost, {go_on}")
+            }
+            Some(_) => format!("if no other disk has a newer journal, {go_on}"),
+        };
+
+        let failure = Failure::new(ErrorCode::NotConfirmed, "recovery may lose data");
+        Err(failure.because("nothing was changed").hint(hint))
     }
-    Ok((staged, summary))
 }
 
 fn distinct_absolute(paths: &[PathBuf]) -> BTreeSet<PathBuf> {
@@ -294,29 +330,6 @@ fn scratch_dir() -> Result<TempDir, Failure> {
             .because(error)
             .hint("set TMPDIR to a folder with room for the metadata")
     })
-}
-
-fn check_no_loss(losses: &[Loss]) -> Result<(), Failure> {
-    let go_on = "add `--accept-loss`, which keeps all chunks";
-    let fork = losses.iter().find(|loss| matches!(loss, Loss::Fork));
-    let hint = match fork.or(losses.last()) {
-        None => return Ok(()),
-        // Both histories have used the same asset ids, so the chunks of one cannot be kept.
-        Some(Loss::Fork) => "copy the data directory and the chunk directories first, because \
-             `--accept-loss` discards the other history and its chunks"
-            .to_owned(),
-        Some(Loss::Witness(rollback)) => rollback.remedy(),
-        Some(Loss::OtherVoters) => {
-            format!("start them and run `vsd rejoin`; if they are all lost, {go_on}")
-        }
-        Some(Loss::AbsentDir(_)) => {
-            format!("mount it and specify all directories; if it is lost, {go_on}")
-        }
-        Some(_) => format!("if no other disk has a newer journal, {go_on}"),
-    };
-
-    let failure = Failure::new(ErrorCode::NotConfirmed, "recovery may lose data");
-    Err(failure.because("nothing was changed").hint(hint))
 }
 
 fn report_intact(root: &Path) -> Result<(), Failure> {

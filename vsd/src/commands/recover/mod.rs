@@ -4,10 +4,12 @@
 //! a node with intact metadata whose cluster has lost most of its voters.
 
 mod args;
+mod forks;
 mod from_disks;
 mod guards;
 mod new_cluster;
-pub(super) mod source;
+mod rehearsal;
+mod source;
 
 use vs_core::error::{ErrorCode, Failure};
 

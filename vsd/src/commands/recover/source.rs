@@ -5,20 +5,27 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::NodeId,
+};
 use vsd_base::system::rfc3339;
 use vsd_cluster::journal::{absent_dirs, recovery_mark, survey::DiskSurvey};
 use vsd_core_cluster::journal::{
     position::{Divergence, LogPosition},
-    reader::ScanError,
     replay::Replay,
 };
-use vsd_core_state::meta::table::DirState;
+use vsd_core_state::meta::table::COMMAND_VERSION;
 use vsd_meta::raft::{
     rollback::Rollback,
     staged::{SalvagedMetadata, StagedMetadata, StagedSummary},
 };
 use vsd_store::storage::disk::ReadOnlyDisk;
+
+use crate::commands::{
+    absent_dirs::absent_dirs_of,
+    journal_access::{ReadHints, check_readable, no_complete_journal},
+};
 
 /// Why a recovery may not bring everything back. Each needs `--accept-loss`.
 #[derive(Debug, thiserror::Error)]
@@ -61,27 +68,44 @@ pub(super) struct Sources<'a> {
 impl<'a> Sources<'a> {
     /// Reads the journal's files, and the metadata folder `meta_dir`.
     pub(super) fn read(survey: &'a DiskSurvey, meta_dir: &Path) -> Result<Self, Failure> {
-        check_readable(survey)?;
+        check_readable(survey, ReadHints::OF_NODE)?;
         let journal = Replay::longest(&survey.files());
         let data_dir = SalvagedMetadata::open(meta_dir)
             .filter(|_| !recovery_mark::is_outdated(meta_dir, survey));
         if journal.is_none() && data_dir.is_none() {
-            return Err(Failure::new(
-                ErrorCode::NotFound,
-                "no complete metadata journal found in these directories",
-            )
-            .because(
-                "only a sole voter keeps a journal, in at most two chunk directories; nothing was changed",
-            )
-            .hint(
-                "specify all chunk directories. Without a journal, use `vsd snapshot load FILE` \
-                     or, in a cluster, `vsd rejoin HOST:PORT`; both keep the chunks",
-            ));
+            return Err(no_journal(survey));
         }
 
         let note = Rollback::read_note(meta_dir);
         let has_forked_dir = absent_dirs::find_forked(meta_dir, survey).is_some();
         Ok(Self { survey, journal, data_dir, note, has_forked_dir })
+    }
+
+    /// Reads only the journal's files, as if the data directory was lost.
+    pub(super) fn of_journal(survey: &'a DiskSurvey) -> Result<Self, Failure> {
+        let journal = Some(Replay::longest(&survey.files()).ok_or_else(|| no_journal(survey))?);
+        Ok(Self { survey, journal, data_dir: None, note: None, has_forked_dir: false })
+    }
+
+    /// Returns the data directory's metadata, if that is not what is recovered.
+    pub(super) fn dropped_data_dir(&self) -> Option<&SalvagedMetadata> {
+        self.data_dir.as_ref().filter(|own| self.divergence_of(own.last).is_some())
+    }
+
+    /// Plans a replay of each journal that has changes which the recovery does not keep.
+    pub(super) fn diverging_journals(&self) -> Vec<Replay<'a, ReadOnlyDisk>> {
+        let mut replays = Replay::of_each_history(&self.survey.files());
+        replays.retain(|replay| self.divergence_of(replay.last).is_some());
+        replays
+    }
+
+    /// Whether every history that a directory has seen is recovered or has a journal.
+    pub(super) fn is_each_fork_journaled(&self) -> bool {
+        let others = self.diverging_journals();
+        self.survey.positions().into_iter().all(|(_, seen)| {
+            self.divergence_of(seen).is_none()
+                || others.iter().any(|other| other.divergence_of(seen).is_none())
+        })
     }
 
     /// Returns the journal, if it has changes that the data directory does not.
@@ -105,14 +129,39 @@ impl<'a> Sources<'a> {
         has_log && self.note.is_none() && !self.has_forked_dir && self.gaps().is_empty()
     }
 
-    /// Builds the newest state in an empty target.
-    pub(super) fn copy_into(&self, target: &mut StagedMetadata) -> io::Result<()> {
+    /// Copies the newest state into `staging_dir`, and checks that this release can run it.
+    pub(super) fn stage(
+        &self,
+        node: NodeId,
+        staging_dir: &Path,
+    ) -> Result<(StagedMetadata, StagedSummary), Failure> {
+        let mut staged = StagedMetadata::create(staging_dir)?;
+        self.copy_into(&mut staged).map_err(|error| {
+            Failure::new(
+                ErrorCode::DataDir,
+                format!("cannot build the metadata in {}", staging_dir.display()),
+            )
+            .because(error)
+            .because("nothing was changed")
+            .hint("check that the disk has free space, and that this vsd is not older than the one that wrote the library")
+        })?;
+
+        let summary = staged.summarize(node)?;
+        if summary.version > COMMAND_VERSION {
+            let what = format!("the library has cluster version {}", summary.version);
+            return Err(Failure::new(ErrorCode::NotSupported, what).hint("run the newer release"));
+        }
+        Ok((staged, summary))
+    }
+
+    fn copy_into(&self, target: &mut StagedMetadata) -> io::Result<()> {
         self.newer_journal().map_or(Ok(()), |journal| journal.run(target))?;
         self.chosen_data_dir().map_or(Ok(()), |own| own.copy_into(target))
     }
 
-    /// Lists what may be missing from the state that [`Self::copy_into`] has built.
-    pub(super) fn losses(&self, built: &StagedSummary) -> Vec<Loss> {
+    /// Lists what may be missing from the state that [`Self::stage`] has built. `configured` has
+    /// the absolute paths of `storage.dirs`.
+    pub(super) fn losses(&self, built: &StagedSummary, configured: &[PathBuf]) -> Vec<Loss> {
         let mut losses = self.gaps();
         let unreadable = self.survey.dirs.iter().filter(|dir| dir.unreadable.is_some());
         losses.extend(unreadable.map(|dir| Loss::Unreadable(dir.path.clone())));
@@ -120,9 +169,7 @@ impl<'a> Sources<'a> {
         if !self.chosen_data_dir().is_some_and(SalvagedMetadata::has_log) {
             losses.extend(self.doubt_about_end(built.last));
         }
-        let drops_own_history =
-            self.data_dir.as_ref().is_some_and(|own| self.divergence_of(own.last).is_some());
-        if drops_own_history || self.has_forked_dir {
+        if self.dropped_data_dir().is_some() || self.has_forked_dir {
             losses.retain(|loss| !matches!(loss, Loss::Fork));
             losses.push(Loss::Fork);
         }
@@ -133,11 +180,9 @@ impl<'a> Sources<'a> {
             losses.push(Loss::Witness(Box::new(note.clone())));
         }
 
-        for known in built.dirs.iter().filter(|known| known.state != DirState::Missing) {
-            if !self.survey.dirs.iter().any(|dir| dir.is(known)) {
-                losses.push(Loss::AbsentDir(known.path.clone()));
-            }
-        }
+        losses.extend(
+            absent_dirs_of(self.survey, &built.dirs, configured).into_iter().map(Loss::AbsentDir),
+        );
         let journal_saw_voters =
             self.uses_journal() && self.survey.context().is_some_and(|it| !it.is_sole_voter);
         if !built.is_sole_voter || journal_saw_voters {
@@ -180,28 +225,13 @@ impl<'a> Sources<'a> {
     }
 }
 
-/// Refuses to go on without a journal that only needs a key, a permission or a newer release.
-pub(crate) fn check_readable(survey: &DiskSurvey) -> Result<(), Failure> {
-    for dir in &survey.dirs {
-        let Some(error) = &dir.unreadable else { continue };
-        let (code, hint) = match error {
-            ScanError::Key(_) => (
-                ErrorCode::Config,
-                "specify your copy of the key with `--set storage.key_file=FILE`",
-            ),
-            ScanError::Newer(_) => (ErrorCode::NotSupported, "run the newer release"),
-            ScanError::Io(error) if error.kind() == io::ErrorKind::PermissionDenied => (
-                ErrorCode::Denied,
-                "run the command as root; with `recover`, add `--user NAME` for the user that runs vsd",
-            ),
-            ScanError::Io(_) | ScanError::HeaderLost | ScanError::Unfinished => continue,
-        };
-
-        let what = format!("cannot read the metadata journal in {}", dir.path.display());
-        return Err(Failure::new(code, what)
-            .because(error)
-            .because("nothing was changed")
-            .hint(hint));
-    }
-    Ok(())
+fn no_journal(survey: &DiskSurvey) -> Failure {
+    no_complete_journal(survey)
+        .because(
+            "only voters keep a journal, in at most two chunk directories; nothing was changed",
+        )
+        .hint(
+            "specify all chunk directories. Without a journal, use `vsd snapshot load FILE` \
+             or, in a cluster, `vsd rejoin HOST:PORT`; both keep the chunks",
+        )
 }

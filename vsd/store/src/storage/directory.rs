@@ -265,6 +265,9 @@ impl<D: Disk + 'static> Directory<D> {
             Err(QueueClosed) => Err(WriteError::ReadOnly(ReadOnlyReason::Stopped)),
         };
 
+        if matches!(outcome, Err(WriteError::Io(_))) {
+            self.check_disk_soon();
+        }
         if is_put {
             let counter = match outcome {
                 Ok(WriteOutcome::AlreadyDurable) => &self.counters.puts_known,
@@ -289,7 +292,17 @@ impl<D: Disk + 'static> Directory<D> {
             .push(WriteRequest::DeleteUnneeded(unneeded, answer))
             .await
             .map_err(|QueueClosed| stopped())?;
-        answered.await.unwrap_or_else(|_| Err(stopped()))
+
+        let outcome = answered.await.unwrap_or_else(|_| Err(stopped()));
+        if matches!(outcome, Err(WriteError::Io(_))) {
+            self.check_disk_soon();
+        }
+        outcome
+    }
+
+    /// Has a sample read from the device within seconds. If that fails, the directory is lost.
+    pub fn check_disk_soon(&self) {
+        self.loss_detector.request_sample();
     }
 
     /// Removes a superblock that compaction has emptied, and returns the bytes freed.
@@ -543,14 +556,14 @@ impl<D: Disk + 'static> Directory<D> {
         }
     }
 
-    /// Reads the disk space and logs when the disk fills up. After a read error it samples how much
-    /// is unreadable.
+    /// Reads the disk space and logs when the disk fills up. After an I/O error, and once a day, it
+    /// samples how much is unreadable.
     pub fn refresh(&self) {
         let _call = self.calls.begin_check();
         self.look_for_removed_files();
 
         let stats = self.reader.stats();
-        self.loss_detector.sample_if_needed(&self.reader, &stats);
+        self.loss_detector.sample_if_needed(&self.reader, &stats, &self.calls);
         let stats = self.add_refusals(stats);
         let percent = stats.space.map_or(0, used_percent);
         *self.last_stats() = stats;
@@ -692,6 +705,7 @@ impl<D: Disk> Drop for Writer<D> {
 impl<D: Disk> Writer<D> {
     /// Ends when nothing more can be queued.
     fn run(self, mut engine: Engine<D>) {
+        self.save_header_list(&mut engine);
         while let Some(work) = self.queue.next_job() {
             let was_writing = engine.read_only_reason().is_none();
             match work {
@@ -700,6 +714,7 @@ impl<D: Disk> Writer<D> {
                     self.counters.grouped.fetch_add(ops.len() as u64, Relaxed);
                     let call = self.calls.begin();
                     let outcomes = engine.write_batch(&ops);
+                    self.save_header_list(&mut engine);
                     drop(call);
                     for (answer, outcome) in answers.into_iter().zip(outcomes) {
                         // a caller that has gone needs no answer
@@ -733,6 +748,12 @@ impl<D: Disk> Writer<D> {
         // the last chance: a removed file is gone once it is closed
         self.rescue_removed_files(&mut engine);
         engine.close();
+    }
+
+    fn save_header_list(&self, engine: &mut Engine<D>) {
+        if let Err(error) = engine.save_header_list() {
+            tracing::info!(dir = %self.id, %error, "cannot save the list of superblock headers");
+        }
     }
 
     fn rescue_removed_files(&self, engine: &mut Engine<D>) {

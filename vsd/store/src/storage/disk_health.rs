@@ -4,10 +4,13 @@
 //! that has not been used for a minute may have stopped, so it gets time to spin up.
 //!
 //! One unreadable chunk says nothing of the others, and on a dead disk they would be found one by
-//! one. So a read error makes the directory read a sample of its chunks. When the whole sample is
+//! one. So any I/O error makes the directory read a sample of its chunks. When the whole sample is
 //! bad, or the disk has not answered for long, all chunks of the directory count as lost and are
 //! repaired elsewhere. An unreadable directory is sampled again after as long as it has been
 //! unreadable: after a short failure soon, and a dead disk rarely.
+//!
+//! An idle disk has no errors to show, so each is also sampled once a day. That happens a few hours
+//! early if the disk is awake then. A sample ends with the first chunk that can be read.
 
 use std::{
     collections::BTreeMap,
@@ -27,6 +30,10 @@ pub(crate) const SAMPLE_CHUNKS: usize = 16;
 /// Least time between two samples of an unreadable directory.
 const SAMPLE_INTERVAL_MIN: Duration = Duration::from_secs(1);
 
+/// The time after which a directory is sampled while its disk is awake, and even if it may sleep.
+const DAILY_SAMPLE_AWAKE: Duration = Duration::from_secs(20 * 3_600);
+const DAILY_SAMPLE_MAX: Duration = Duration::from_secs(24 * 3_600);
+
 /// Why a directory is lost.
 const UNREADABLE: &str = "its chunks cannot be read";
 const SILENT: &str = "its disk has not responded for a long time";
@@ -38,6 +45,8 @@ pub(crate) struct LossDetector {
     /// unreadable directory.
     silence_max: Duration,
     is_unreadable: AtomicBool,
+    /// Whether a sample was asked for since the last one began.
+    is_requested: AtomicBool,
     sampling: Mutex<SampleState>,
 }
 
@@ -56,7 +65,17 @@ impl LossDetector {
     pub(crate) fn new(silence_max: Duration) -> Self {
         let now = Instant::now();
         let sampling = SampleState { failures: 0, since: now, sampled_at: now, sampled: None };
-        Self { silence_max, is_unreadable: AtomicBool::new(false), sampling: Mutex::new(sampling) }
+        Self {
+            silence_max,
+            is_unreadable: AtomicBool::new(false),
+            is_requested: AtomicBool::new(false),
+            sampling: Mutex::new(sampling),
+        }
+    }
+
+    /// Makes a sample due, unless the directory is known to be unreadable.
+    pub(crate) fn request_sample(&self) {
+        self.is_requested.store(true, Relaxed);
     }
 
     /// Why the directory counts as lost, if it does. Does not call the disk.
@@ -72,18 +91,27 @@ impl LossDetector {
 
     /// Reads a sample after a new failure, or when the next one is due. May block; for one thread
     /// only.
-    pub(crate) fn sample_if_needed<D: Disk>(&self, reader: &EngineReader<D>, stats: &Stats) {
+    pub(crate) fn sample_if_needed<D: Disk>(
+        &self,
+        reader: &EngineReader<D>,
+        stats: &Stats,
+        calls: &Arc<InFlightCalls>,
+    ) {
         let mut sampling = lock(&self.sampling);
         let is_unreadable = self.is_unreadable.load(Relaxed);
         let is_due = if is_unreadable {
             sampling.sampled_at.elapsed() >= self.sample_interval(&sampling)
         } else {
-            failures(stats) != sampling.failures
+            self.is_requested.swap(false, Relaxed)
+                || failures(stats) != sampling.failures
+                || is_daily_sample_due(sampling.sampled_at.elapsed(), calls.may_sleep())
         };
         if !is_due {
             return;
         }
 
+        // This gives a disk that sleeps the time to spin up.
+        let _call = calls.begin();
         let (differs, last) = reader.probe_sample(is_unreadable, sampling.sampled, SAMPLE_CHUNKS);
         let now = Instant::now();
         if differs {
@@ -104,6 +132,10 @@ impl LossDetector {
             .max(SAMPLE_INTERVAL_MIN)
             .min(self.silence_max)
     }
+}
+
+fn is_daily_sample_due(since_last: Duration, may_sleep: bool) -> bool {
+    since_last >= if may_sleep { DAILY_SAMPLE_MAX } else { DAILY_SAMPLE_AWAKE }
 }
 
 fn failures(stats: &Stats) -> u64 {
@@ -228,5 +260,17 @@ impl Drop for InFlightCall {
         if began.is_some_and(|began| self.of.is_overdue(&calls, began)) {
             calls.slow_until = Some(Instant::now() + slow_after);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_daily_sample_prefers_a_disk_that_is_awake() {
+        let is_due = |hours, may_sleep| is_daily_sample_due(Duration::from_hours(hours), may_sleep);
+        assert_eq!([19, 21].map(|hours| is_due(hours, false)), [false, true]);
+        assert_eq!([21, 24].map(|hours| is_due(hours, true)), [false, true]);
     }
 }

@@ -9,7 +9,9 @@
 //! | `scrub.toml` | how far maintenance is; may be lost |
 //! | `position.toml` | how far the log of a sole voter was after its last write here |
 //! | `*.vsb` | superblocks |
+//! | `headers.vsh` | a third copy of each superblock's header |
 //! | `*.vsj` | the metadata journal |
+//! | `given-up/` | the journals of earlier incarnations that have videos of their own |
 //!
 //! A new directory gets, each durable before the next: a `dir.toml` with a random key; an id from
 //! the cluster for this key ([`Command::NodeUpdate`](vsd_core_state::meta::Command)); a `dir.toml` with
@@ -85,7 +87,9 @@ pub enum ClaimError {
     Missing { dir: DirId, there: bool, path: PathBuf },
     #[error("it does not exist; create it with `mkdir {}`", .0.display())]
     Absent(PathBuf),
-    #[error("it belongs to {node} of cluster {cluster}; nothing was changed")]
+    #[error(
+        "it belongs to {node} of cluster {cluster}; nothing was changed; if that node is lost, see `vsd recover --help`"
+    )]
     OtherNode { node: NodeId, cluster: ClusterId },
     #[error("it is not empty and has no {IDENTITY}; nothing was changed")]
     Foreign,

@@ -42,7 +42,7 @@ use vsd_core_engine::{
     },
     storage::{
         ChunkKey, ChunkReadError, ChunkTally, Disk, Put, ReadOnlyReason, Stats, WriteError,
-        WriteOutcome, heat::Heat, replica_state,
+        WriteOp, WriteOutcome, heat::Heat, replica_state,
     },
 };
 
@@ -254,6 +254,19 @@ impl<D: Disk + 'static> ChunkStore<D> {
             }
         }
         sum
+    }
+
+    /// Deletes every copy of chunks that no metadata will ever name again. Durable when this returns.
+    ///
+    /// # Errors
+    /// When a directory cannot be written. The other copies are deleted all the same.
+    #[boxed]
+    pub async fn delete_unknown(&self, keys: &[ChunkKey]) -> Result<(), WriteError> {
+        let _deleting = self.deleting.read().await;
+        let copies =
+            keys.iter().flat_map(|key| self.dirs_with(key).into_iter().map(move |dir| (dir, *key)));
+        let outcomes = join_all(copies.map(|(dir, key)| dir.write(WriteOp::Delete(key)))).await;
+        outcomes.into_iter().try_for_each(|outcome| outcome.map(drop))
     }
 
     /// The directories that have a chunk: those with a good copy and a fast disk first. Among those,

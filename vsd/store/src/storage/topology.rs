@@ -18,6 +18,8 @@ pub struct DirPlace {
     pub disk: DiskId,
     /// The names of its devices, joined by `+`.
     pub disk_name: String,
+    /// Whether the disk was detected or named. Otherwise each file system counts as one.
+    pub is_identified: bool,
     pub is_draining: bool,
 }
 
@@ -32,8 +34,12 @@ pub struct Topology {
 impl Topology {
     /// Returns the topology of `count` directories that each have a disk, without a mirror.
     pub fn separate(count: usize) -> Self {
-        let place =
-            |at| DirPlace { disk: DiskId(at), disk_name: String::new(), is_draining: false };
+        let place = |at| DirPlace {
+            disk: DiskId(at),
+            disk_name: String::new(),
+            is_identified: true,
+            is_draining: false,
+        };
         Self { copies: Copies::Unset, places: (0..count).map(place).collect() }
     }
 
@@ -43,6 +49,7 @@ impl Topology {
     /// When a mirror could put both copies on one disk, because that of a directory is not known.
     pub fn detect(storage: &StorageConfig, dirs: &[PathBuf]) -> Result<Self, Failure> {
         let mut devices = Vec::new();
+        let mut unidentified = Vec::new();
         for dir in dirs {
             let named = storage.disk_names.iter().find(|(path, _)| is_same_path(path, dir));
             let mut names = named.map_or_else(
@@ -57,6 +64,7 @@ impl Topology {
                 return Err(unknown_disk(dir));
             }
             if names.is_empty() {
+                unidentified.push(dir);
                 names.insert(format!(
                     "fs{}",
                     fs::metadata(dir).map_or(0, |metadata| metadata.dev())
@@ -68,7 +76,12 @@ impl Topology {
         let mut places = Vec::new();
         for ((dir, disk), names) in dirs.iter().zip(group(&devices)).zip(devices) {
             let is_draining = storage.drain_dirs.iter().any(|path| is_same_path(path, dir));
-            places.push(DirPlace { disk, disk_name: Vec::from_iter(names).join("+"), is_draining });
+            places.push(DirPlace {
+                disk,
+                disk_name: Vec::from_iter(names).join("+"),
+                is_identified: !unidentified.contains(&dir),
+                is_draining,
+            });
         }
 
         // A chunk on its way to an SSD has two copies, of which only the sorter may delete one.

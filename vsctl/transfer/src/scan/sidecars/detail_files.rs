@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
+use vs_export::video::ExportedVideo;
 use vs_library::naming::VideoKind;
 
 use super::{
-    exported::ExportedVideo,
     pictures::has_one_film,
     series::{SERIES_NFO, folder_named, series_folder},
     takeout::find_takeout,

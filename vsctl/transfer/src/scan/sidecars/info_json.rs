@@ -8,6 +8,7 @@ use std::path::Path;
 use jiff::{civil::Date, tz::TimeZone};
 use serde::Deserialize;
 use serde_json::Value;
+use vs_client::sidecar::text::read_with;
 use vs_core::{
     limit::{CHAPTERS_MAX, DESCRIPTION_CHARS_MAX, TAG_CHARS_MAX, TITLE_CHARS_MAX},
     media::details::{Chapter, caption},
@@ -15,11 +16,12 @@ use vs_core::{
 use vs_library::{
     CHANNEL_ID_TAG, LIVE_PHOTO_TAG, SOURCE_ID_TAG, SOURCE_TAG,
     folder::FOLDER_TAG,
+    is_plain_site,
     marks::{Mark, MarkKind, marks_of_chapters, tidy_marks},
     naming::{DATABASES, NUMBER_MAX, SERIES_TAG_PREFIX},
 };
 
-use super::text::{one_line, read_with};
+use super::text::one_line;
 
 /// With comments, such a file has tens of megabytes.
 const FILE_MIB_MAX: u64 = 64;
@@ -70,11 +72,6 @@ pub struct Download {
     pub(crate) series: Option<String>,
     pub(crate) season: Option<u32>,
     pub(crate) episode: Option<u32>,
-}
-
-/// Whether yt-dlp has taken a video from a page, a feed or a file of a site that it does not know.
-pub fn is_plain_site(site: &str) -> bool {
-    matches!(site, "generic" | "html5mediaembed")
 }
 
 /// The error is a warning for the user.

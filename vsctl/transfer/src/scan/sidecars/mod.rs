@@ -2,7 +2,6 @@
 //! yt-dlp write. Finding them, and reading them for an upload.
 
 pub mod detail_files;
-pub mod exported;
 pub mod find;
 pub mod info_json;
 mod listing;

@@ -3,13 +3,14 @@
 use std::path::Path;
 
 use roxmltree::{Document, Node};
+use vs_client::sidecar::text::read_with;
 use vs_core::limit::{DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX};
 use vs_library::{
     about::{About, Actor, NAME_CHARS_MAX, NAMES_MAX, RATING_TENTHS_MAX},
     naming::{DATABASES, NUMBER_MAX},
 };
 
-use super::text::{one_line, read_with};
+use super::text::one_line;
 
 const FILE_MIB_MAX: u64 = 1;
 const EPISODES_MAX: usize = 10;

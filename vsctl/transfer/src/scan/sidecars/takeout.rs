@@ -11,6 +11,7 @@ use std::{
 };
 
 use serde_json::Value;
+use vs_client::sidecar::text::read_with;
 use vs_core::{limit::DESCRIPTION_CHARS_MAX, sync::lock};
 use vs_library::{
     about::{NAME_CHARS_MAX, NAMES_MAX},
@@ -18,7 +19,7 @@ use vs_library::{
     files::takeout::{is_takeout_name, json_names, may_share_json},
 };
 
-use super::text::{one_line, read_with};
+use super::text::one_line;
 
 const MIB_MAX: u64 = 1;
 

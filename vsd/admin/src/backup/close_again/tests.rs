@@ -5,6 +5,7 @@ use vs_core::{
 use vs_library::folder::FolderPath;
 use vsd_core_state::{
     access::caller::TokenHolder,
+    meta::begin_incarnation,
     meta::table::{AuditEntry, AuditFacts, TlsStage, TokenRecord},
     testing::{TestMeta, code, upgrade::upgraded, video_id},
 };
@@ -59,11 +60,23 @@ impl Recovered {
         )));
     }
 
+    /// Adds an entry as releases before command version 25 wrote it.
     fn audit(&mut self, wall_ms: u64, who: &str, subject: &str) {
+        self.audit_with_targets(wall_ms, who, subject, None);
+    }
+
+    fn audit_with_targets(
+        &mut self,
+        wall_ms: u64,
+        who: &str,
+        subject: &str,
+        targets: Option<&[AuditTarget]>,
+    ) {
         let facts = AuditFacts {
             who: who.to_owned(),
             subject: subject.to_owned(),
             outcome: "ok".to_owned(),
+            targets: targets.map(|targets| targets.iter().copied().collect()),
             ..AuditFacts::default()
         };
         self.run(AccessCommand::Audit {
@@ -102,6 +115,8 @@ impl Recovered {
             saved: &self.saved,
             caller: &self.caller,
             recovered_ms: LATE_MS + 1,
+            unknown_to_backup: periods_unknown_to_backup(&self.meta.view(), &self.saved)
+                .expect("readable"),
             now_ms: LATE_MS + 2,
         };
         let ClosePlan { commands, report } = comparison.plan().expect("readable");
@@ -263,4 +278,40 @@ fn a_group_that_an_admin_has_changed_since_stays() {
 
     library.audit(LATE_MS + 1, "admin", "group:kids +ben");
     library.assert_plan(&[], &["has been modified since"]);
+}
+
+#[test]
+fn a_folder_with_the_name_of_an_account_does_not_keep_it() {
+    let mut library = Recovered::new();
+    library.saved.accounts.pop();
+    library.audit_with_targets(LATE_MS + 1, "admin", "ben for nobody", Some(&[]));
+    library.assert_plan(&["account ben"], &[]);
+}
+
+#[test]
+fn the_target_of_an_entry_keeps_an_account() {
+    let mut library = Recovered::new();
+    library.saved.accounts.pop();
+    library.audit_with_targets(LATE_MS + 1, "admin", "", Some(&[AuditTarget::Account(id(2))]));
+    library.assert_plan(&[], &["changed after the recovery"]);
+}
+
+#[test]
+fn an_account_that_an_earlier_recovery_may_have_lost_stays() {
+    let mut library = Recovered::new();
+    library.saved.accounts.pop();
+    library.saved.lost_periods.push(v1::LostPeriod { after_ms: 0, recovered_ms: LATE_MS - 1 });
+    library.assert_plan(&[], &["an earlier recovery may have lost it"]);
+}
+
+#[test]
+fn a_backup_is_compared_with_the_recovery_that_has_lost_its_time() {
+    let mut library = Recovered::new();
+    for (changed_ms, recovered_ms) in [(500, 900), (1_000, 2_000)] {
+        library.audit(changed_ms, "admin", "ben");
+        library.meta.change(|txn| begin_incarnation(txn, recovered_ms)).expect("it has a cluster");
+    }
+
+    let recovery_after = |saved_ms| library.meta.view().recovery_after(saved_ms).expect("readable");
+    assert_eq!([600, 1_500].map(recovery_after), [Some(900), Some(2_000)]);
 }

@@ -50,7 +50,13 @@ async fn gc_reclaims_an_aborted_upload_and_nothing_else() {
     let garbage = [put(&store, aborted, "a").await, put(&store, aborted, "b").await];
     let live = [put(&store, open, "a").await, put(&store, AssetId(1_000), "never allocated").await];
 
-    let collector = GarbageCollector::start(meta.clone(), Arc::clone(&store), NodeId(1));
+    let given_up = GivenUpKeeper::open(
+        meta.clone(),
+        Arc::clone(&store),
+        Default::default(),
+        chunks_dir.path(),
+    );
+    let collector = GarbageCollector::start(meta.clone(), Arc::clone(&store), given_up, NodeId(1));
     propose_accepted(&meta, Command::UploadAbort { upload: upload_id(1) }).await;
     while !Metrics::of(|to| collector.metrics(to)).encode().contains("vsd_sweep_dropped_total 2\n")
     {

@@ -41,6 +41,7 @@ const PAYLOAD_BYTES_MAX: u32 = 64 << 20;
 const MAGIC: &[u8; 4] = b"VSJF";
 const NAME_PREFIX: &str = "metadata-";
 const NAME_SUFFIX: &str = ".vsj";
+const TWIN_SUFFIX: &str = ".twin.vsj";
 
 pub(super) type Nonce = [u8; 16];
 
@@ -49,11 +50,18 @@ pub fn file_name(generation: u32) -> String {
     format!("{NAME_PREFIX}{generation:08}{NAME_SUFFIX}")
 }
 
-/// Returns the generation of a journal file, or `None` for any other file.
+/// Returns the name of a generation's [twin](super::twin). Earlier releases ignore such a file.
+#[must_use]
+pub fn twin_name(generation: u32) -> String {
+    format!("{NAME_PREFIX}{generation:08}{TWIN_SUFFIX}")
+}
+
+/// Returns the generation of a journal file or of its twin, or `None` for any other file.
 #[must_use]
 pub fn generation_of(name: &str) -> Option<u32> {
-    let generation = name.strip_prefix(NAME_PREFIX)?.strip_suffix(NAME_SUFFIX)?.parse().ok()?;
-    (file_name(generation) == name).then_some(generation)
+    let (digits, _) = name.strip_prefix(NAME_PREFIX)?.split_once('.')?;
+    let generation = digits.parse().ok()?;
+    (file_name(generation) == name || twin_name(generation) == name).then_some(generation)
 }
 
 /// The node that keeps a journal.

@@ -1,6 +1,7 @@
-//! Reads journal files. A damaged frame is skipped, and costs only what it holds.
+//! Reads journal files. A damaged frame is read from the file's [twin](super::twin). If it is
+//! damaged there too, it is skipped, and costs only what it holds.
 
-use std::io;
+use std::{cell::Cell, io};
 
 use serde::de::DeserializeOwned;
 use vsd_core_engine::storage::{
@@ -12,7 +13,7 @@ use super::{
     format::{
         BLOCK_BYTES, BODY_START, BaseEnd, EntryBatch, FORMAT, FRAME_HEADER_BYTES, FileHeader,
         FrameCodec, FrameHeader, FrameKind, JournalEntry, NodeContext, Row, file_name,
-        generation_of,
+        generation_of, twin_name,
     },
     position::LogPosition,
 };
@@ -71,8 +72,9 @@ pub struct JournalFile {
     pub last: Option<LogPosition>,
     /// Whether the library went on without this journal.
     pub is_ended: bool,
+    /// Whether the file itself has damage, even if its twin makes up for it.
     pub is_damaged: bool,
-    /// Whether damage follows [`Self::last`]. That may be a torn write, or acknowledged entries.
+    /// Whether frames after [`Self::last`] may be lost. That may be a torn write, or acknowledged entries.
     pub is_tail_damaged: bool,
     pub(super) segments: Vec<Segment>,
     pub(super) codec: FrameCodec,
@@ -85,6 +87,7 @@ pub struct JournalFile {
 pub fn list_generations(disk: &impl Disk) -> io::Result<Vec<u32>> {
     let mut found: Vec<_> = disk.list()?.iter().filter_map(|name| generation_of(name)).collect();
     found.sort_unstable();
+    found.dedup();
     Ok(found)
 }
 
@@ -104,11 +107,10 @@ impl JournalFile {
             return Err(ScanError::Unfinished);
         }
         if depth == ScanDepth::Full {
-            disk.drop_cache(&frames.file, 0, frames.file_bytes)?;
+            frames.drop_cache()?;
         }
 
-        let copies = [0, BLOCK_BYTES].map(|offset| frames.value_at::<FileHeader>(offset).ok());
-        let header = copies.into_iter().flatten().next().ok_or(ScanError::HeaderLost)?;
+        let header = frames.file_header().ok_or(ScanError::HeaderLost)?;
         if header.format > FORMAT {
             return Err(ScanError::Newer(header.format));
         }
@@ -123,7 +125,7 @@ impl JournalFile {
             context: None,
             last: None,
             is_ended: false,
-            is_damaged: copies.contains(&None),
+            is_damaged: false,
             is_tail_damaged: false,
             segments: Vec::new(),
             codec: frames.codec.clone(),
@@ -139,6 +141,10 @@ impl JournalFile {
             }
             offset += frame_bytes.unwrap_or(BLOCK_BYTES);
         }
+
+        // A twin may be behind, so it alone does not prove where the journal ends.
+        file.is_damaged |= frames.has_met_damage.get();
+        file.is_tail_damaged |= frames.journal.is_none();
         Ok(file)
     }
 
@@ -207,30 +213,96 @@ impl JournalFile {
     }
 }
 
+/// One of the two files of a generation.
+struct OpenCopy<F> {
+    file: F,
+    bytes: u64,
+}
+
 /// Reads single frames. A block that the device cannot read counts as damaged.
 struct FrameReader<'a, D: Disk> {
     disk: &'a D,
-    file: D::File,
+    journal: Option<OpenCopy<D::File>>,
+    twin: Option<OpenCopy<D::File>>,
+    /// The length of the longer file.
     file_bytes: u64,
     codec: FrameCodec,
+    /// Whether something could not be read from the journal file.
+    has_met_damage: Cell<bool>,
 }
 
 impl<'a, D: Disk> FrameReader<'a, D> {
     fn open(disk: &'a D, generation: u32, codec: FrameCodec) -> io::Result<Self> {
-        let file = disk.open(&file_name(generation))?;
-        Ok(Self { disk, file_bytes: disk.size(&file)?, file, codec })
+        let open = |name: String| {
+            let file = disk.open(&name)?;
+            io::Result::Ok(OpenCopy { bytes: disk.size(&file)?, file })
+        };
+        let twin = open(twin_name(generation)).ok();
+        let journal = match open(file_name(generation)) {
+            Err(error) if twin.is_none() => return Err(error),
+            opened => opened.ok(),
+        };
+
+        let file_bytes = journal.iter().chain(&twin).map(|copy| copy.bytes).max().unwrap_or(0);
+        Ok(Self { disk, journal, twin, file_bytes, codec, has_met_damage: Cell::new(false) })
+    }
+
+    fn drop_cache(&self) -> io::Result<()> {
+        self.journal.iter().try_for_each(|copy| self.disk.drop_cache(&copy.file, 0, copy.bytes))
+    }
+
+    /// Returns the first intact copy of the file header, and closes a twin that has another one. An
+    /// earlier release leaves twins behind, and may use their numbers again.
+    fn file_header(&mut self) -> Option<FileHeader> {
+        let own_copies = self.file_headers_in(self.journal.as_ref());
+        self.has_met_damage.set(own_copies.contains(&None));
+        let own = own_copies.into_iter().flatten().next();
+        let of_twin = self.file_headers_in(self.twin.as_ref()).into_iter().flatten().next();
+
+        if let (Some(journal), Some(own), Some(of_twin)) = (&self.journal, own, of_twin)
+            && own != of_twin
+        {
+            self.file_bytes = journal.bytes;
+            self.twin = None;
+        }
+        own.or(of_twin)
+    }
+
+    fn file_headers_in(&self, copy: Option<&OpenCopy<D::File>>) -> [Option<FileHeader>; 2] {
+        [0, BLOCK_BYTES]
+            .map(|offset| self.payload_in(copy?, offset, &self.header_in(copy?, offset)?))
     }
 
     fn header_at(&self, offset: u64) -> Option<FrameHeader> {
-        let mut bytes = [0; FRAME_HEADER_BYTES];
-        self.disk.read_at(&self.file, &mut bytes, offset).ok()?;
-        let header = self.codec.decode_header(&bytes, offset)?;
-        (offset + header.frame_bytes() <= self.file_bytes).then_some(header)
+        self.read_from_either(|copy| self.header_in(copy, offset))
     }
 
     fn payload<T: DeserializeOwned>(&self, offset: u64, header: &FrameHeader) -> Option<T> {
+        self.read_from_either(|copy| self.payload_in(copy, offset, header))
+    }
+
+    fn read_from_either<T>(&self, read: impl Fn(&OpenCopy<D::File>) -> Option<T>) -> Option<T> {
+        self.journal.as_ref().and_then(&read).or_else(|| {
+            self.has_met_damage.set(true);
+            self.twin.as_ref().and_then(&read)
+        })
+    }
+
+    fn header_in(&self, copy: &OpenCopy<D::File>, offset: u64) -> Option<FrameHeader> {
+        let mut bytes = [0; FRAME_HEADER_BYTES];
+        self.disk.read_at(&copy.file, &mut bytes, offset).ok()?;
+        let header = self.codec.decode_header(&bytes, offset)?;
+        (offset + header.frame_bytes() <= copy.bytes).then_some(header)
+    }
+
+    fn payload_in<T: DeserializeOwned>(
+        &self,
+        copy: &OpenCopy<D::File>,
+        offset: u64,
+        header: &FrameHeader,
+    ) -> Option<T> {
         let mut payload = vec![0; header.payload_bytes as usize];
-        self.disk.read_at(&self.file, &mut payload, offset + FRAME_HEADER_BYTES as u64).ok()?;
+        self.disk.read_at(&copy.file, &mut payload, offset + FRAME_HEADER_BYTES as u64).ok()?;
         self.codec.decode_payload(header, payload)
     }
 

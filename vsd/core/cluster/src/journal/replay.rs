@@ -3,7 +3,7 @@
 //! An entry is used only if its frame has the very position at which the history ends so far. So the
 //! result is always a prefix of one committed history, whichever files are missing or stale.
 
-use std::io;
+use std::{cmp::Reverse, io};
 
 use vsd_core_engine::storage::Disk;
 
@@ -51,6 +51,25 @@ impl<'a, D: Disk> Replay<'a, D> {
     /// Plans the replay that gets furthest. Returns `None` if no file has a complete base.
     #[must_use]
     pub fn longest(files: &[LocatedFile<'a, D>]) -> Option<Self> {
+        Self::from_each_base(files).into_iter().next()
+    }
+
+    /// Plans a replay of each history, the one that gets furthest first. A replay that another one
+    /// is known to continue is left out.
+    #[must_use]
+    pub fn of_each_history(files: &[LocatedFile<'a, D>]) -> Vec<Self> {
+        let mut histories: Vec<Self> = Vec::new();
+        for replay in Self::from_each_base(files) {
+            if !histories.iter().any(|history| history.passes(replay.last)) {
+                histories.push(replay);
+            }
+        }
+        histories
+    }
+
+    /// Plans a replay from each distinct base, the one that gets furthest first.
+    #[must_use]
+    pub fn from_each_base(files: &[LocatedFile<'a, D>]) -> Vec<Self> {
         let mut segments = Vec::new();
         for (disk, file) in files {
             segments.extend(file.segments.iter().map(|segment| ((*disk, *file), segment)));
@@ -68,7 +87,10 @@ impl<'a, D: Disk> Replay<'a, D> {
                 candidate.extend(*file, segment);
             }
         }
-        candidates.into_iter().max_by_key(|candidate| (candidate.last, candidate.base))
+
+        candidates.sort_by_key(|candidate| Reverse((candidate.last, candidate.base)));
+        candidates.dedup_by_key(|candidate| (candidate.last, candidate.base));
+        candidates
     }
 
     fn of_base(base_file: LocatedFile<'a, D>) -> Option<Self> {
@@ -103,10 +125,19 @@ impl<'a, D: Disk> Replay<'a, D> {
     /// Tells whether a position that was seen elsewhere has entries that this replay does not.
     #[must_use]
     pub fn divergence_of(&self, seen: LogPosition) -> Option<Divergence> {
-        seen.divergence_from(self.last, |index| {
-            let nth = usize::try_from(index.checked_sub(self.base.index)?).ok()?;
-            self.times_ms.get(nth).copied()
-        })
+        seen.divergence_from(self.last, |index| self.time_at(index))
+    }
+
+    /// Whether the replay is known to go through this position.
+    #[must_use]
+    pub fn passes(&self, position: LogPosition) -> bool {
+        position.incarnation == self.last.incarnation
+            && self.time_at(position.index) == Some(position.wall_ms)
+    }
+
+    fn time_at(&self, index: u64) -> Option<u64> {
+        let nth = usize::try_from(index.checked_sub(self.base.index)?).ok()?;
+        self.times_ms.get(nth).copied()
     }
 
     /// Builds the state at [`Self::last`] in an empty target.

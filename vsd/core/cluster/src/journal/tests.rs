@@ -13,11 +13,11 @@ use vsd_core_engine::{
 use vsd_core_state::meta::{KvStore, MemKvStore};
 
 use super::{
-    format::{JournalEntry, JournalOwner, NodeContext, Row, file_name},
+    format::{JournalEntry, JournalOwner, NodeContext, Row, file_name, twin_name},
     position::{Divergence, LogPosition},
     reader::{JournalFile, ScanDepth, ScanError, list_generations},
     replay::{Replay, ReplayTarget},
-    writer::{JournalSource, JournalWriter, is_disk_full},
+    writer::{JournalSource, JournalWriter, ReadBack, is_disk_full},
 };
 
 const BLOCK: usize = 4_096;
@@ -119,6 +119,15 @@ fn journal_of(entries: usize) -> (SimDisk, Library) {
     (disk, library)
 }
 
+/// Returns such a disk as a release without twins has left it.
+fn single_journal_of(entries: usize) -> (SimDisk, Library) {
+    let (disk, library) = journal_of(entries);
+    for generation in generations(&disk) {
+        disk.remove(&twin_name(generation)).expect("each generation has a twin");
+    }
+    (disk, library)
+}
+
 fn scan_all(disk: &SimDisk) -> Vec<JournalFile> {
     let scan =
         |generation| JournalFile::scan(disk, generation, &key_ring(&[2]), ScanDepth::Full).ok();
@@ -154,6 +163,17 @@ fn two_generations_are_kept() {
 }
 
 #[test]
+fn spared_generations_are_never_removed() {
+    let (disk, mut library) = journal_of(19);
+    let mut writer = open(&disk);
+    writer.spare_existing().expect("the disk works");
+
+    (0..19).for_each(|_| write(&mut writer, library.commit()));
+    writer.remove().expect("the disk works");
+    assert_eq!(generations(&disk), [4, 5]);
+}
+
+#[test]
 fn a_restart_continues_the_generation() {
     let (disk, mut library) = journal_of(2);
     write(&mut open(&disk), library.commit());
@@ -173,7 +193,7 @@ fn entries_that_the_log_has_purged_are_replaced_by_a_new_base() {
 
 #[test]
 fn the_older_generation_stands_in_for_a_damaged_base() {
-    let (disk, library) = journal_of(7);
+    let (disk, library) = single_journal_of(7);
     disk.flip_bit(&file_name(2), 3 * BLOCK + 60, 0);
 
     assert!(scan_all(&disk)[1].base.is_none());
@@ -182,8 +202,8 @@ fn the_older_generation_stands_in_for_a_damaged_base() {
 
 #[test]
 fn two_damaged_copies_complete_each_other() {
-    let (first, library) = journal_of(4);
-    let (second, _) = journal_of(4);
+    let (first, library) = single_journal_of(4);
+    let (second, _) = single_journal_of(4);
     first.flip_bit(&file_name(1), 5 * BLOCK + 60, 0);
     second.set_unreadable(&file_name(1), 6 * BLOCK..7 * BLOCK);
 
@@ -192,9 +212,92 @@ fn two_damaged_copies_complete_each_other() {
     assert_eq!(recovered_index(&[&first, &second], &library), Some(4));
 }
 
+/// JRN-4
+#[test]
+fn no_damage_to_one_file_costs_an_entry() {
+    for seed in 0..300 {
+        let mut rng = SimRng::new(seed);
+        let (disk, library) = journal_of(1 + rng.below(12));
+        let files = Vec::from_iter(disk.files());
+        let (name, mut bytes) = files[rng.below(files.len())].clone();
+
+        let from = rng.below(bytes.len() / BLOCK) * BLOCK;
+        let lost = from..bytes.len().min(from + (64 << 10));
+        match rng.below(3) {
+            0 => bytes[from + rng.below(120)] ^= 1 << rng.below(8),
+            1 => bytes[lost].fill(0),
+            _ => bytes.truncate(from),
+        }
+        disk.insert_file(&name, &bytes);
+
+        assert_eq!(
+            recovered_index(&[&disk], &library),
+            Some(library.position().index),
+            "seed {seed}"
+        );
+        assert!(!scan_all(&disk).pop().expect("it is read").is_tail_damaged, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_twin_alone_does_not_prove_the_end() {
+    let (disk, library) = journal_of(3);
+    disk.remove(&file_name(1)).expect("it exists");
+
+    assert_eq!(recovered_index(&[&disk], &library), Some(3));
+    assert!(scan_all(&disk)[0].is_tail_damaged);
+}
+
+#[test]
+fn a_journal_of_an_earlier_release_gets_a_twin() {
+    let (disk, library) = single_journal_of(3);
+    write(&mut open(&disk), &library);
+
+    assert_eq!(disk.files()[&twin_name(1)], disk.files()[&file_name(1)]);
+}
+
+#[test]
+fn a_damaged_twin_is_replaced_after_it_was_read_back() {
+    let (disk, library) = journal_of(3);
+    let mut writer = open(&disk);
+    disk.flip_on_platter(&twin_name(1), 5 * BLOCK + 60, 0);
+
+    assert_eq!(writer.resume().expect("the disk works"), ReadBack::Damaged);
+    write(&mut writer, &library);
+    assert_eq!(writer.resume().expect("the disk works"), ReadBack::Intact);
+    assert_eq!(disk.files()[&twin_name(1)], disk.files()[&file_name(1)]);
+}
+
+#[test]
+fn a_twin_of_another_file_is_ignored() {
+    let (disk, library) = single_journal_of(2);
+    let other = SimDisk::new();
+    other.list().expect("this call gives its writer another seed");
+    let mut writer = open(&other);
+    let mut longer = Library::default();
+    (0..4).for_each(|_| write(&mut writer, longer.commit()));
+    disk.insert_file(&twin_name(1), &other.files()[&file_name(1)]);
+
+    assert_eq!(recovered_index(&[&disk], &library), Some(2));
+    assert!(!scan_all(&disk)[0].is_damaged);
+}
+
+#[test]
+fn each_side_of_a_fork_is_a_history() {
+    let (first, _) = journal_of(2);
+    let (behind, _) = journal_of(1);
+    let (second, mut library) = journal_of(1);
+    write(&mut open(&second), library.commit_at(500).commit());
+
+    let scanned = [&first, &behind, &second].map(|disk| (disk, scan_all(disk)));
+    let files = scanned.iter().flat_map(|(disk, files)| files.iter().map(|file| (*disk, file)));
+    let histories = Replay::of_each_history(&files.collect::<Vec<_>>());
+    assert_eq!(Vec::from_iter(histories.iter().map(|it| it.last.wall_ms)), [510, 20]);
+}
+
 #[test]
 fn rot_is_replaced_after_the_journal_was_read_back() {
-    let (disk, library) = journal_of(3);
+    let (disk, library) = single_journal_of(3);
     disk.flip_on_platter(&file_name(1), 5 * BLOCK + 60, 0);
     write(&mut open(&disk), &library);
 

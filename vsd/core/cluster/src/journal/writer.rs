@@ -2,7 +2,8 @@
 //!
 //! Entries are appended to the newest generation. Another generation begins when that one cannot be
 //! continued, or when its entries have outgrown its base. The one before it is kept, because its
-//! base and its entries can stand in for a newer base that has rotted.
+//! base and its entries can stand in for a newer base that has rotted. The [twin](super::twin) follows
+//! each write, and its failure fails none.
 
 use std::io::{self, ErrorKind};
 
@@ -14,10 +15,11 @@ use vsd_core_state::meta::KvStore;
 use super::{
     format::{
         BaseEnd, EntryBatch, FORMAT, FRAME_BYTES_TARGET, FileHeader, FrameCodec, FrameKind,
-        JournalEntry, JournalOwner, NodeContext, Nonce, Row, file_name,
+        JournalEntry, JournalOwner, NodeContext, Nonce, Row, file_name, twin_name,
     },
     position::LogPosition,
     reader::{JournalFile, ScanDepth, ScanError, list_generations},
+    twin,
 };
 
 /// A generation takes this many bytes of entries, or half the size of its base if that is more.
@@ -52,7 +54,20 @@ pub struct JournalWriter<D: Disk> {
     other_files_bytes: u64,
     /// How much of the last base was written before the disk had no room for more.
     unfinished_base_bytes: u64,
+    /// Whether the twin had all of the newest generation after the last write.
+    has_current_twin: bool,
+    /// The generations that are never removed.
+    spared: Vec<u32>,
     pub(super) entries_bytes_min: u64,
+}
+
+/// What reading a journal back has found.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ReadBack {
+    /// The journal is intact, or there is none.
+    Intact,
+    /// The journal or its twin is damaged. The next write replaces it.
+    Damaged,
 }
 
 /// The end of a generation.
@@ -95,8 +110,19 @@ impl<D: Disk> JournalWriter<D> {
             tail: None,
             other_files_bytes: 0,
             unfinished_base_bytes: 0,
+            has_current_twin: false,
+            spared: Vec::new(),
             entries_bytes_min: ENTRIES_BYTES_MIN,
         }
+    }
+
+    /// Keeps this writer from removing the generations that exist now.
+    ///
+    /// # Errors
+    /// When the directory cannot be listed.
+    pub fn spare_existing(&mut self) -> io::Result<()> {
+        self.spared = list_generations(&self.disk)?;
+        Ok(())
     }
 
     /// Reads the newest generation from the device, and continues it if it is intact. Otherwise the
@@ -104,17 +130,32 @@ impl<D: Disk> JournalWriter<D> {
     ///
     /// # Errors
     /// When the directory cannot be listed.
-    pub fn resume(&mut self) -> io::Result<()> {
+    pub fn resume(&mut self) -> io::Result<ReadBack> {
         self.tail = None;
-        let Some(newest) = list_generations(&self.disk)?.pop() else { return Ok(()) };
+        let Some(newest) = list_generations(&self.disk)?.pop() else {
+            return Ok(ReadBack::Intact);
+        };
 
         // A killed process may have left frames that are only in the page cache.
         let synced = self.disk.open(&file_name(newest)).and_then(|file| self.disk.sync(&file));
+        let mut is_damaged = true;
         if synced.and_then(|()| self.disk.sync_dir()).is_ok() {
             let file = self.scan(newest, ScanDepth::Full).ok();
+            is_damaged = file.as_ref().is_none_or(|file| file.is_damaged);
             self.tail = file.filter(|file| self.is_current(file)).and_then(Tail::of);
         }
-        self.measure().map(drop)
+
+        // A twin that can be neither trusted nor removed goes with its generation.
+        if self.tail.is_some() {
+            let removed = twin::remove_if_damaged(&self.disk, newest);
+            is_damaged = !matches!(removed, Ok(false));
+            if removed.is_err() {
+                self.tail = None;
+            }
+        }
+
+        self.measure()?;
+        Ok(if is_damaged { ReadBack::Damaged } else { ReadBack::Intact })
     }
 
     /// Makes everything in `source` durable.
@@ -126,6 +167,8 @@ impl<D: Disk> JournalWriter<D> {
             return self.begin_generation(source, context);
         }
 
+        self.extend_twin();
+
         // The entries are durable, so a failure here only lets the file grow until the next attempt.
         if self.is_rotation_due() {
             let _ = self.begin_generation(source, context);
@@ -133,15 +176,27 @@ impl<D: Disk> JournalWriter<D> {
         Ok(())
     }
 
+    /// Whether every frame was in two files after the last write.
+    pub fn has_current_twin(&self) -> bool {
+        self.has_current_twin
+    }
+
+    fn extend_twin(&mut self) {
+        let generation = self.tail.as_ref().map(|tail| tail.generation);
+        self.has_current_twin =
+            generation.is_some_and(|generation| twin::extend(&self.disk, generation).is_ok());
+    }
+
     /// Appends what is new and marks the journal as ended, so that a recovery knows that the library
-    /// went on without it. A journal that cannot be marked is removed for the same reason.
+    /// went on without it. A journal that cannot be marked is removed for the same reason, and so is
+    /// one of an earlier incarnation.
     ///
     /// # Errors
     /// When the disk fails.
     pub fn end(&mut self, source: &impl JournalSource, context: &NodeContext) -> io::Result<()> {
         let Some(newest) = list_generations(&self.disk)?.pop() else { return Ok(()) };
         let file = self.scan(newest, ScanDepth::SkipRows);
-        if file.is_ok_and(|file| file.is_ended && self.is_current(&file)) {
+        if file.is_ok_and(|file| file.is_ended && self.is_of_present(&file, source)) {
             return Ok(());
         }
 
@@ -159,7 +214,11 @@ impl<D: Disk> JournalWriter<D> {
         let mut tail = self.tail.take().ok_or(ErrorKind::InvalidData)?;
         let file = self.disk.open(&file_name(tail.generation))?;
         self.push(&file, &mut tail, FrameKind::End, &())?;
-        self.disk.sync(&file)
+        self.disk.sync(&file)?;
+
+        // A twin without the mark does no harm, since it alone proves no end.
+        let _ = twin::extend(&self.disk, tail.generation);
+        Ok(())
     }
 
     /// Removes the journal from this directory.
@@ -173,7 +232,8 @@ impl<D: Disk> JournalWriter<D> {
 
     /// Returns the length of all journal files in this directory, without calling the disk.
     pub fn stored_bytes(&self) -> u64 {
-        self.other_files_bytes + self.tail.as_ref().map_or(0, |tail| tail.end)
+        let copies = if self.has_current_twin { 2 } else { 1 };
+        self.other_files_bytes + copies * self.tail.as_ref().map_or(0, |tail| tail.end)
     }
 
     /// Lists the journal files, and returns their length.
@@ -184,8 +244,13 @@ impl<D: Disk> JournalWriter<D> {
         let mut others = list_generations(&self.disk)?;
         others.retain(|other| self.tail.as_ref().is_none_or(|tail| tail.generation != *other));
 
-        let size = |generation| self.disk.size(&self.disk.open(&file_name(generation))?);
-        self.other_files_bytes = others.into_iter().map(size).sum::<io::Result<_>>()?;
+        let mut bytes = 0;
+        for name in others.into_iter().flat_map(|other| [file_name(other), twin_name(other)]) {
+            if let Some(file) = twin::open_if_exists(&self.disk, &name)? {
+                bytes += self.disk.size(&file)?;
+            }
+        }
+        self.other_files_bytes = bytes;
         Ok(self.stored_bytes())
     }
 
@@ -276,10 +341,11 @@ impl<D: Disk> JournalWriter<D> {
             let _ = self.disk.remove(&file_name(generation));
         }
         self.tail = Some(verified?);
+        self.extend_twin();
 
         let previous = older.into_iter().rfind(|older| {
             let file = self.scan(*older, ScanDepth::SkipRows);
-            file.is_ok_and(|file| file.base.is_some() && self.is_current(&file))
+            file.is_ok_and(|file| file.base.is_some() && self.is_of_present(&file, source))
         });
         self.remove_all_but(&[generation, previous.unwrap_or(generation)])
     }
@@ -342,11 +408,18 @@ impl<D: Disk> JournalWriter<D> {
 
     /// Removes the oldest first, so that an interruption does not leave a stale one as the newest.
     fn remove_all_but(&mut self, kept: &[u32]) -> io::Result<()> {
-        for generation in list_generations(&self.disk)? {
-            if !kept.contains(&generation) {
-                self.disk.remove(&file_name(generation))?;
-                self.disk.sync_dir()?;
+        let mut outdated = list_generations(&self.disk)?;
+        outdated
+            .retain(|generation| !kept.contains(generation) && !self.spared.contains(generation));
+
+        for generation in outdated {
+            for name in [twin_name(generation), file_name(generation)] {
+                match self.disk.remove(&name) {
+                    Err(error) if error.kind() == ErrorKind::NotFound => {}
+                    removed => removed?,
+                }
             }
+            self.disk.sync_dir()?;
         }
         self.measure().map(drop)
     }
@@ -358,6 +431,12 @@ impl<D: Disk> JournalWriter<D> {
     /// Whether the file has the owner and the key that a new one would get.
     fn is_current(&self, file: &JournalFile) -> bool {
         file.header.owner == self.owner && file.header.key_id == self.key_id()
+    }
+
+    /// Whether the file is [current](Self::is_current), and of the incarnation of `source`.
+    fn is_of_present(&self, file: &JournalFile, source: &impl JournalSource) -> bool {
+        let incarnation = file.last.map(|last| last.incarnation);
+        self.is_current(file) && incarnation == Some(source.position().incarnation)
     }
 
     fn key_id(&self) -> Option<[u8; 8]> {

@@ -22,6 +22,7 @@ use super::{
     format::{
         BLOCK_BYTES, FooterEntry, RECORDS_START, SUPERBLOCK_BYTES_MAX, file_name, record_bytes,
     },
+    header_list,
     index::{IndexEntry, PackedLocation, SHARDS},
     op::{
         LAST_FULL_PERCENT, Move, Put, ReadOnlyReason, WriteError, WriteOp, WriteOutcome, is_full,
@@ -64,6 +65,8 @@ pub struct Engine<D: Disk> {
     /// Superblocks whose file is no longer in the directory. No holes are punched in them, because
     /// the file may only have been moved.
     nameless: BTreeSet<u32>,
+    /// The value of `next_number` when the list of headers was last saved.
+    headers_listed_until: Option<u32>,
 }
 
 impl<D: Disk> Engine<D> {
@@ -97,6 +100,7 @@ impl<D: Disk> Engine<D> {
             is_dir_synced,
             moved_tombstones: BTreeSet::new(),
             nameless: BTreeSet::new(),
+            headers_listed_until: None,
         };
 
         // The reserve for deletes gets free space first, and missing footers after it. A full or
@@ -106,6 +110,26 @@ impl<D: Disk> Engine<D> {
         }
         engine.update_reserve_stats();
         Ok((engine, recovery))
+    }
+
+    /// Saves a third copy of each superblock's header, unless no superblock was created since the
+    /// last attempt.
+    ///
+    /// # Errors
+    /// When the disk is full or fails. The directory works all the same.
+    pub fn save_header_list(&mut self) -> io::Result<()> {
+        let previous = self.headers_listed_until.replace(self.next_number);
+        if previous == Some(self.next_number) || self.shared.read_only_reason().is_some() {
+            return Ok(());
+        }
+
+        let state = self.shared.state();
+        let in_use = state.files.iter().map(|entry| &*entry.superblock);
+        let spare = self.spare.iter().map(|spare| &*spare.superblock);
+        let headers: Vec<_> = in_use.chain(spare).map(|it| it.header(self.config.dir)).collect();
+        drop(state);
+
+        header_list::save(&self.shared.disk, &headers)
     }
 
     /// A handle for reading, which can be used from any thread.

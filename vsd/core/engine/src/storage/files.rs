@@ -5,10 +5,12 @@ use std::{
     sync::Arc,
 };
 
+use vs_core::id::DirId;
+
 use super::{
     cipher::StorageKey,
     disk::Disk,
-    format::{Salt, record_bytes},
+    format::{FileHeader, Salt, record_bytes},
     index::{IndexEntry, PackedLocation},
 };
 
@@ -20,6 +22,13 @@ pub(crate) struct Superblock<F> {
     pub salt: Salt,
     /// None if payloads are plain.
     pub key: Option<StorageKey>,
+}
+
+impl<F> Superblock<F> {
+    pub(crate) fn header(&self, dir: DirId) -> FileHeader {
+        let key = self.key.as_ref().map(StorageKey::id);
+        FileHeader { number: self.number, dir, salt: self.salt, key }
+    }
 }
 
 /// Statistics of a superblock, updated with every change of the index.

@@ -94,6 +94,8 @@ pub const SUPERBLOCK_BYTES_MAX: u64 = 1 << 30;
 /// Records and footers start at multiples of this.
 pub(crate) const BLOCK_BYTES: u64 = 4096;
 pub(crate) const FILE_HEADER_BYTES: usize = 4096;
+/// The part of the file header that is not reserved.
+pub(crate) const FILE_HEADER_FIELD_BYTES: usize = 48;
 pub(crate) const FILE_HEADER_COPIES: usize = 2;
 pub const RECORDS_START: u64 = (FILE_HEADER_BYTES * FILE_HEADER_COPIES) as u64;
 pub(crate) const RECORD_HEADER_BYTES: usize = 128;
@@ -207,7 +209,15 @@ impl FileHeader {
 
     pub(crate) fn decode(bytes: &[u8; FILE_HEADER_BYTES]) -> FileHeaderCheck {
         let crc = Crc::of(&bytes[..FILE_HEADER_BYTES - CRC_BYTES]);
-        if bytes[..8] != FILE_MAGIC || crc != crc_at(bytes, FILE_HEADER_BYTES - CRC_BYTES) {
+        if crc != crc_at(bytes, FILE_HEADER_BYTES - CRC_BYTES) {
+            return FileHeaderCheck::Damaged;
+        }
+        Self::decode_fields(&array_at(bytes, 0))
+    }
+
+    /// Decodes the beginning of a header. The caller verifies a checksum.
+    pub(crate) fn decode_fields(bytes: &[u8; FILE_HEADER_FIELD_BYTES]) -> FileHeaderCheck {
+        if bytes[..8] != FILE_MAGIC {
             return FileHeaderCheck::Damaged;
         }
 
@@ -280,9 +290,15 @@ impl RecordHeader {
         offset: u64,
     ) -> Option<Self> {
         let crc = crc_at(bytes, RECORD_HEADER_BYTES - CRC_BYTES);
-        if bytes[..4] != RECORD_MAGIC
-            || crc != salt.crc(offset, &bytes[..RECORD_HEADER_BYTES - CRC_BYTES])
-        {
+        if crc != salt.crc(offset, &bytes[..RECORD_HEADER_BYTES - CRC_BYTES]) {
+            return None;
+        }
+        Self::decode_unverified(bytes)
+    }
+
+    /// The header that these bytes look like. Only the SHA-256 of its payload can prove it.
+    pub(crate) fn decode_unverified(bytes: &[u8; RECORD_HEADER_BYTES]) -> Option<Self> {
+        if bytes[..4] != RECORD_MAGIC {
             return None;
         }
 

@@ -17,6 +17,7 @@ use super::{
         SUPERBLOCK_BYTES_MAX, Salt, StoredKind, TRAILER_BYTES, Trailer, file_name, file_number,
         footer_bytes, format_version, record_bytes,
     },
+    header_list,
     scan::{Footer, Scan, ScannedBlock, footer, walk_records},
 };
 
@@ -40,7 +41,7 @@ pub struct OpenSuperblock<F> {
     pub number: u32,
     pub dir: DirId,
     pub file_bytes: u64,
-    /// The damaged copy of the header, if one is.
+    /// The last damaged copy of the header, if one is.
     pub damaged_copy: Option<usize>,
     pub file: F,
     pub salt: Salt,
@@ -178,6 +179,7 @@ pub fn open_superblock<D: Disk>(
         }
     }
 
+    let intact = intact.or_else(|| header_list::find(disk, file_number(name)?, &file));
     match (intact, read_error) {
         (Some(FileHeader { number, dir, salt, key }), _) => Ok(OpenSuperblock {
             number,

@@ -27,12 +27,14 @@ pub(crate) mod engine;
 pub(crate) mod files;
 pub(crate) mod format;
 pub(crate) mod fsck;
+pub(crate) mod header_list;
 pub mod heat;
 pub(crate) mod index;
 pub(crate) mod inspect;
 pub(crate) mod op;
 pub(crate) mod reader;
 pub(crate) mod recovery;
+pub mod salvage;
 pub(crate) mod scan;
 #[cfg(test)]
 mod tests;

@@ -24,7 +24,7 @@ use super::{
     cipher::KeyRing,
     disk::{Disk, DiskSpace},
     files::{Superblock, SuperblockInfo, SuperblockSet},
-    format::{RECORD_HEADER_BYTES, RecordHeader, Salt, file_name, record_bytes},
+    format::{RECORD_HEADER_BYTES, RECORDS_START, RecordHeader, Salt, file_name, record_bytes},
     index::{Index, IndexEntry, PackedLocation},
     op::ReadOnlyReason,
 };
@@ -445,8 +445,8 @@ impl<D: Disk> EngineReader<D> {
     }
 
     /// Checks `chunks` chunks after `after`, wrapping around. Returns whether all were readable (or
-    /// all unreadable, if `readable` is false), and the last key read. `false` if there are fewer
-    /// chunks. Stops at the first mismatch.
+    /// all unreadable, if `readable` is false), and the last key read. Stops at the first
+    /// mismatch. If there are fewer chunks, the file headers have to agree too.
     ///
     /// Neighbours in hash order are at random places on disk. Damaged chunks count as readable,
     /// because they can be rewritten.
@@ -471,7 +471,26 @@ impl<D: Disk> EngineReader<D> {
                 Err(error) => !readable && error.is_copy_damaged(),
             }
         };
-        (sample.len() == chunks && sample.iter().all(is_expected), last)
+        let agrees = sample.iter().all(is_expected)
+            && (sample.len() == chunks || self.can_read_a_header() == readable);
+        (agrees, last)
+    }
+
+    /// Whether the device returns the beginning of any superblock, or a listing if there is none.
+    fn can_read_a_header(&self) -> bool {
+        let disk = &self.0.disk;
+        let superblocks =
+            Vec::from_iter(self.0.state().files.iter().map(|entry| entry.superblock.clone()));
+        if superblocks.is_empty() {
+            return disk.list().is_ok();
+        }
+
+        superblocks.iter().any(|superblock| {
+            // If this fails, the header is read from the page cache.
+            let _ = disk.drop_cache(&superblock.file, 0, RECORDS_START);
+            let read = disk.read_at(&superblock.file, &mut [0; RECORD_HEADER_BYTES], 0);
+            !read.is_err_and(|error| ChunkReadError::Io(error).is_copy_damaged())
+        })
     }
 
     /// The length of a chunk, if it is stored here. Does not access the disk.

@@ -18,6 +18,7 @@ use super::{
         FORMAT_VERSION, FileHeaderCheck, FooterEntry, RECORDS_START, RecoveredDamage,
         SUPERBLOCK_BYTES_MAX, file_name, round_up_to_block,
     },
+    header_list,
     index::{FoundEntries, Index, IndexEntry},
     inspect::superblock_numbers,
     op::{ReadOnlyReason, is_full},
@@ -58,7 +59,7 @@ pub enum RecoveryFinding {
     Unreadable { superblock: u32, why: String },
     /// The file ends after its header although it probably held records. It is removed.
     Truncated { superblock: u32 },
-    /// Both copies of the file header are damaged, so no record in the file can be verified.
+    /// All copies of the file header are damaged, so no record in the file can be verified.
     HeaderLost { superblock: u32 },
     /// The footer was damaged. The records were found by a scan.
     FooterDamaged { superblock: u32 },
@@ -274,7 +275,12 @@ fn open_file<D: Disk>(
         }
     };
 
-    match file_header(&shared.disk, &file) {
+    let header = match file_header(&shared.disk, &file) {
+        FileHeaderCheck::Damaged => header_list::find(&shared.disk, number, &file)
+            .map_or(FileHeaderCheck::Damaged, FileHeaderCheck::Valid),
+        header => header,
+    };
+    match header {
         FileHeaderCheck::Newer(version) => Err(OpenError::Newer { file: name, version }),
         FileHeaderCheck::Valid(header) if header.dir != config.dir => {
             Err(OpenError::OtherDirectory { file: name, found: header.dir, expected: config.dir })

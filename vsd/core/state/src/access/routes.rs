@@ -210,6 +210,8 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Backup/SavePlaylists",
             "/vs.v1.Backup/RestorePlaylist",
             "/vs.v1.Backup/RestoreSources",
+            "/vs.v1.Backup/RestoreNotifiers",
+            "/vs.v1.Operations/ReleaseGivenUp",
             "/vs.v1.Backup/SaveRows",
             "/vs.v1.Backup/RestoreRows",
             "/vs.v1.Events/ListSinks",

@@ -92,6 +92,47 @@ async fn a_corrupt_wal_is_refused_but_a_torn_tail_is_not() {
     assert!((0..50).all(|n| state.view().upload(upload_id(n)).expect("readable").is_some()));
 }
 
+/// Appends a record of full length whose second half was never written.
+fn with_torn_record(mut wal: Vec<u8>) -> Vec<u8> {
+    const BLOCK_BYTES: usize = 32 << 10;
+    let payload_bytes = (BLOCK_BYTES - wal.len() % BLOCK_BYTES - 7).min(6_000);
+    assert!(payload_bytes > 2_048, "the block has no room for the record");
+
+    wal.extend([1, 2, 3, 4]);
+    wal.extend(u16::try_from(payload_bytes).expect("it is short").to_le_bytes());
+    wal.push(1);
+    let end = wal.len() + payload_bytes;
+    wal.resize((end - payload_bytes / 2).next_multiple_of(512), 7);
+    wal.resize(end, 0);
+    wal
+}
+
+#[tokio::test]
+async fn a_last_record_with_unwritten_sectors_is_dropped() {
+    let dir = tempfile::tempdir().expect("a folder");
+    filled(dir.path()).await;
+    let path = longest(&dir.path().join("raft"), "log");
+    fs::write(&path, with_torn_record(fs::read(&path).expect("readable"))).expect("written");
+
+    let meta = reopen(options(dir.path())).await.expect("nothing acknowledged is missing");
+    let state = meta.read().await.expect("leads");
+    assert!((0..50).all(|n| state.view().upload(upload_id(n)).expect("readable").is_some()));
+}
+
+#[tokio::test]
+async fn a_torn_record_does_not_excuse_damage_before_it() {
+    let dir = tempfile::tempdir().expect("a folder");
+    filled(dir.path()).await;
+    let path = longest(&dir.path().join("raft"), "log");
+    let mut wal = fs::read(&path).expect("readable");
+    let in_last_record = wal.len() - 3;
+    wal[in_last_record] ^= 0x10;
+    fs::write(&path, with_torn_record(wal)).expect("written");
+
+    let refused = reopen(options(dir.path())).await;
+    assert!(matches!(refused, Err(OpenError::Damaged { .. })), "{refused:?}");
+}
+
 #[tokio::test]
 async fn a_log_that_ends_before_the_state_is_refused() {
     let dir = tempfile::tempdir().expect("a folder");

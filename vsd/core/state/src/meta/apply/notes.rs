@@ -91,6 +91,9 @@ impl ApplyContext<'_, '_> {
         let mut notes = self.view().notes()?;
         // If another original has shrunk meanwhile, the snapshot is out of date already.
         notes.shrunk_ms.take_if(|last| *last == shrunk_ms);
+        if self.view().upgrade()?.supports(Feature::RecoveryNotes) {
+            notes.snapshot_ms = Some(self.wall_ms);
+        }
         self.txn.put::<Notes>(&(), &notes);
         Ok(Response::Done)
     }

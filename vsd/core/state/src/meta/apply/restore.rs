@@ -35,6 +35,7 @@ impl ApplyContext<'_, '_> {
         let is_secured = self.view().security()?.is_some();
         let result = match command {
             RestoreCommand::Video(video) => self.restore_video(video),
+            RestoreCommand::MissingNotifiers(kinds) => self.note_missing_notifiers(kinds),
             _ if !is_secured => reject(Reason::NotSecured),
             RestoreCommand::Account { account, name, changes, created_ms, external_id } => {
                 self.restore_account(*account, name, changes, *created_ms)?;

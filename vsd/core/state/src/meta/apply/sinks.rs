@@ -1,14 +1,17 @@
 //! Adds, changes and removes sinks, and records their progress.
 
+use std::collections::BTreeMap;
+
 use super::context::{ApplyContext, ApplyError, check_count, check_text, reject};
 use crate::meta::table::{
     accounts::NAME_CHARS_MAX,
     counters::{self, Counter},
     journal::StreamPosition,
+    notes::Notes,
     rejection::{Reason, Subject},
     sinks::{
-        AUTHORITIES_CHARS_MAX, SINK_URL_CHARS_MAX, SINKS_MAX, SinkProgress, SinkRecord, SinkSpec,
-        Sinks,
+        AUTHORITIES_CHARS_MAX, NotifierKind, SINK_URL_CHARS_MAX, SINKS_MAX, SinkProgress,
+        SinkRecord, SinkSpec, Sinks,
     },
 };
 
@@ -30,7 +33,34 @@ impl ApplyContext<'_, '_> {
             progress: SinkProgress { position, ..SinkProgress::default() },
         };
         self.txn.put::<Sinks>(&spec.name, &sink);
+        self.forget_missing_notifier(&spec.name).map(drop)
+    }
+
+    pub(super) fn note_missing_notifiers(
+        &mut self,
+        kinds: &BTreeMap<String, NotifierKind>,
+    ) -> Result<(), ApplyError> {
+        let mut notes = self.view().notes()?;
+        for (name, kind) in kinds {
+            check_name(name)?;
+            if self.view().sink(name)?.is_none() {
+                notes.missing_notifiers.insert(name.clone(), *kind);
+            }
+        }
+
+        check_count(Subject::Sinks, notes.missing_notifiers.len(), SINKS_MAX)?;
+        self.txn.put::<Notes>(&(), &notes);
         Ok(())
+    }
+
+    /// Returns whether a notifier of this name was listed as missing.
+    fn forget_missing_notifier(&mut self, name: &str) -> Result<bool, ApplyError> {
+        let mut notes = self.view().notes()?;
+        let was_missing = notes.missing_notifiers.remove(name).is_some();
+        if was_missing {
+            self.txn.put::<Notes>(&(), &notes);
+        }
+        Ok(was_missing)
     }
 
     pub(super) fn sink_set(&mut self, spec: &SinkSpec) -> Result<(), ApplyError> {
@@ -61,6 +91,10 @@ impl ApplyContext<'_, '_> {
     }
 
     pub(super) fn sink_remove(&mut self, name: &str) -> Result<(), ApplyError> {
+        if self.forget_missing_notifier(name)? {
+            return Ok(());
+        }
+
         let sink = self.require_sink(name)?;
         self.txn.delete::<Sinks>(&sink.spec.name);
         Ok(())

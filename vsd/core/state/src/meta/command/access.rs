@@ -132,6 +132,7 @@ impl AccessCommand {
     pub fn version(&self) -> u32 {
         match self {
             Self::PinAttempt { .. } => 25,
+            Self::Audit { entries } if entries.iter().any(|it| it.facts.targets.is_some()) => 25,
             Self::GroupAdd { .. }
             | Self::GroupSet { .. }
             | Self::GroupRemove { .. }

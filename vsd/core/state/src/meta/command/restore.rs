@@ -1,6 +1,8 @@
 //! The commands that restore from a backup what an upload cannot set. None of them replaces an
 //! account or a link.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 use vs_core::{
     id::{AccountId, ClusterId, VideoId},
@@ -11,6 +13,7 @@ use super::access::AccountChanges;
 use crate::meta::table::{
     accounts::{ExternalId, Principals},
     daily_views::{DailyViews, Day},
+    sinks::NotifierKind,
     tokens::TokenRecord,
 };
 
@@ -36,12 +39,15 @@ pub enum RestoreCommand {
     /// Rejected if somebody has changed the video since. It keeps its revision, so that a restore
     /// can be repeated.
     Video(RestoredVideo),
+    /// Lists the notifiers of a backup as missing, unless the library has a sink of that name.
+    MissingNotifiers(BTreeMap<String, NotifierKind>),
 }
 
 impl RestoreCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::MissingNotifiers(_) => 25,
             Self::Video(video) if video.days.iter().any(|(_, day)| day.served_bytes > 0) => 24,
             Self::Video(RestoredVideo { media: Some(media), .. })
                 if media.recorded_offset_minutes.is_some() =>

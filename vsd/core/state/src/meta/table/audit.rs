@@ -1,8 +1,13 @@
 //! The audit log, newest first. Entries are kept for `audit.keep`.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
-use vs_core::{id::NodeId, limit::PAGE_ITEMS_MAX};
+use vs_core::{
+    id::{AccountId, ChannelId, GroupId, NodeId},
+    limit::PAGE_ITEMS_MAX,
+};
 
 use super::settings::SettingName;
 use crate::meta::{
@@ -12,6 +17,8 @@ use crate::meta::{
 
 /// The most entries in one command.
 pub const AUDIT_BATCH_MAX: usize = 500;
+/// The most targets of one entry. Only a restore changes more in one request.
+pub const AUDIT_TARGETS_MAX: usize = 64;
 
 /// Who did what, and how it ended.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -26,6 +33,18 @@ pub struct AuditFacts {
     /// `ok`, `unknown` or an error code.
     pub outcome: String,
     pub is_refusal: bool,
+    /// What the request has changed. `None` before command version 25, when only `subject` told.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub targets: Option<BTreeSet<AuditTarget>>,
+}
+
+/// Something that has no time of its last change, so that only the audit log tells of it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AuditTarget {
+    Account(AccountId),
+    Group(GroupId),
+    Channel(ChannelId),
 }
 
 /// One entry of the audit log.

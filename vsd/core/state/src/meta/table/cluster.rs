@@ -55,7 +55,8 @@ impl TableDef for EndedIncarnations {
 }
 
 /// The incarnation that allocated a number.
-pub(crate) fn incarnation_of(number: u64) -> u16 {
+#[must_use]
+pub fn incarnation_of(number: u64) -> u16 {
     u16::try_from(number >> INCARNATION_BIT).unwrap_or(u16::MAX)
 }
 

@@ -50,7 +50,7 @@ pub use accounts::{AccountRecord, AccountRole, Principals, Scope, VideoAccess};
 pub use assets::{
     AssetIdState, AssetRecord, AssetState, IngestStatus, PendingVersion, SourceInfo, SourceStream,
 };
-pub use audit::{AuditEntry, AuditFacts};
+pub use audit::{AuditEntry, AuditFacts, AuditTarget};
 pub use channels::ChannelRecord;
 pub use clients::{ClientId, ClientRecord};
 pub use clock::{Clock, ClusterTime, LeaderTerm, TICK_MS_MAX};

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use vs_core::id::{ClusterId, NodeId};
 
-use super::{jobs::is_zero, nodes::Role};
+use super::{jobs::is_zero, nodes::Role, sinks::NotifierKind};
 use crate::meta::{
     table_def::{TableDef, load},
     view::{Read, View},
@@ -14,6 +14,8 @@ use crate::meta::{
 
 /// The most backups that a library remembers. The one that was noted longest ago makes room.
 pub const KNOWN_BACKUPS_MAX: usize = 32;
+/// The most recoveries that a library tells apart. Earlier ones are merged.
+pub const LOST_PERIODS_MAX: usize = 32;
 pub const PLACE_CHARS_MAX: usize = 4_096;
 
 /// The one record that holds all notes.
@@ -46,6 +48,30 @@ pub struct OperatorNotes {
     /// accepts a loss.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub widest_layout: u64,
+    /// What each recovery may have lost, oldest first. [`View::lost_periods`] completes it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lost_periods: Vec<LostPeriod>,
+    /// Wall time at which a snapshot was last saved from the running library.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub snapshot_ms: Option<u64>,
+    /// The notifiers that a restored backup had, until they are added again or removed. A backup
+    /// cannot bring them back, because their addresses are secrets.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub missing_notifiers: BTreeMap<String, NotifierKind>,
+}
+
+/// The wall times between the last change that a recovery has kept and the recovery itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LostPeriod {
+    pub after_ms: u64,
+    pub recovered_ms: u64,
+}
+
+impl LostPeriod {
+    #[must_use]
+    pub fn contains(self, wall_ms: u64) -> bool {
+        self.after_ms < wall_ms && wall_ms < self.recovered_ms
+    }
 }
 
 /// A backup, as `vsctl` has last reported it. The times are wall times of that machine.
@@ -83,6 +109,27 @@ impl View<'_> {
     /// Whether the alarms expect more storage nodes than the cluster has.
     pub fn has_unaccepted_loss(&self) -> Read<bool> {
         Ok(self.storage_node_count()? < self.notes()?.widest_layout)
+    }
+
+    /// Lists the periods in which changes may have been lost, oldest first. A recovery before command
+    /// version 25 may have lost anything before it.
+    pub fn lost_periods(&self) -> Read<Vec<LostPeriod>> {
+        let mut periods = self.notes()?.lost_periods;
+        if let Some(cluster) = self.cluster()?.filter(|cluster| cluster.incarnation > 0)
+            && periods.is_empty()
+        {
+            let recovered_ms = cluster.recovered_ms.unwrap_or(u64::MAX);
+            periods.push(LostPeriod { after_ms: 0, recovered_ms });
+        }
+        Ok(periods)
+    }
+
+    /// Returns the wall time of the recovery that may have lost the changes at `wall_ms`, or else of
+    /// the last recovery.
+    pub fn recovery_after(&self, wall_ms: u64) -> Read<Option<u64>> {
+        let lost = self.notes()?.lost_periods.into_iter().find(|period| period.contains(wall_ms));
+        let last_ms = self.cluster()?.and_then(|cluster| cluster.recovered_ms);
+        Ok(lost.map(|period| period.recovered_ms).or(last_ms))
     }
 
     pub fn notes(&self) -> Read<OperatorNotes> {

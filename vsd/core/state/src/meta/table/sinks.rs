@@ -53,6 +53,11 @@ pub enum NotifierKind {
 
 impl NotifierKind {
     #[must_use]
+    pub fn from_name(name: &str) -> Option<Self> {
+        [Self::Ntfy, Self::Mail, Self::Heartbeat].into_iter().find(|kind| kind.as_str() == name)
+    }
+
+    #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Ntfy => "ntfy",

@@ -1,6 +1,7 @@
 //! Command version 25: absent facts, uploads that name their exported video, folders for unrated
-//! videos, reports of phones, attempts at a PIN, and narrow stripes.
+//! videos, reports of phones, attempts at a PIN, narrow stripes, targets of audit entries, and missing notifiers.
 
+use uuid::Uuid;
 use vs_core::{
     error::ErrorCode,
     hash::Hash,
@@ -13,10 +14,12 @@ use super::access::account;
 use crate::{
     meta::{
         AccessCommand, AccountChanges, Command, CommandEntry, LibraryCommand, UploadBegin,
-        command::library::SentChange,
+        command::{library::SentChange, restore::RestoreCommand},
         table::{
-            Grant, LeaderTerm, SettingName, TlsStage, TokenRecord, ViewerId,
+            AuditEntry, AuditFacts, AuditTarget, Grant, LeaderTerm, SettingName, TlsStage,
+            TokenRecord, ViewerId,
             sent::{FileReport, ReportKind, Sender},
+            sinks::NotifierKind,
             tokens::WRONG_PINS_PER_HOUR,
             uploads::{Confinement, ListingRules},
         },
@@ -95,9 +98,21 @@ pub(super) fn stripe_entries() -> Vec<CommandEntry> {
     commands.into_iter().map(|command| entry_at(1, command)).collect()
 }
 
+/// The entries of `golden/commands-v25-recovery.bin`.
+pub(super) fn recovery_entries() -> Vec<CommandEntry> {
+    let targets = Some([AuditTarget::Account(account(1))].into());
+    let facts = AuditFacts { action: "user set".to_owned(), targets, ..AuditFacts::default() };
+    let entry = AuditEntry { id: Uuid::from_u128(1), wall_ms: 1, node: NodeId(1), facts, count: 1 };
+    let commands: [Command; 2] = [
+        AccessCommand::Audit { entries: vec![entry] }.into(),
+        RestoreCommand::MissingNotifiers([("phone".to_owned(), NotifierKind::Ntfy)].into()).into(),
+    ];
+    commands.into_iter().map(|command| entry_at(1, command)).collect()
+}
+
 #[test]
 fn the_new_commands_wait_for_version_25() {
-    let all = [entries(), access_entries(), stripe_entries()].concat();
+    let all = [entries(), access_entries(), stripe_entries(), recovery_entries()].concat();
     assert!(all.iter().all(|entry| entry.command.version() == 25));
 }
 

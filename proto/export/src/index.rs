@@ -12,50 +12,53 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::VideoId,
 };
-use vsctl_transfer::{
-    download::sink::file_error,
-    scan::sidecars::exported::{EXPORT_FORMAT, ExportedVideo},
+
+use crate::{
+    tables::{FolderViewers, RemovedSource, SavedPlaylist},
+    video::{EXPORT_FORMAT, ExportedVideo},
+    written_files::file_error,
 };
 
-use crate::tables::{folders::FolderViewers, playlists::SavedPlaylist, sources::RemovedSource};
-
-pub(super) const FILE: &str = "v-stack-export.json";
+pub const FILE: &str = "v-stack-export.json";
 const FILE_BYTES_MAX: u64 = 256 << 20;
 
 #[derive(Debug, Default, Serialize, Deserialize)]
-pub(super) struct Index {
-    pub(super) format: u32,
-    pub(super) origin: ExportOrigin,
+pub struct Index {
+    pub format: u32,
+    pub origin: ExportOrigin,
     /// Whether the last run has ended, and has written every video.
-    pub(super) is_complete: bool,
+    pub is_complete: bool,
     /// Oldest first.
-    pub(super) videos: Vec<ListedVideo>,
+    pub videos: Vec<ListedVideo>,
     /// The files of earlier runs whose videos have since been removed, renamed or trimmed.
-    pub(super) outdated: BTreeSet<PathBuf>,
-    pub(super) folders: Vec<FolderViewers>,
-    pub(super) playlists: Vec<SavedPlaylist>,
+    pub outdated: BTreeSet<PathBuf>,
+    pub folders: Vec<FolderViewers>,
+    pub playlists: Vec<SavedPlaylist>,
     /// The downloads that were trashed or purged, and that an import is not to fetch again.
-    pub(super) removed_sources: Vec<RemovedSource>,
+    pub removed_sources: Vec<RemovedSource>,
 }
 
 /// Whose videos an export has.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct ExportOrigin {
-    pub(crate) cluster: String,
+pub struct ExportOrigin {
+    pub cluster: String,
     /// `None` if it has all videos, as that of an admin or of a backup does.
-    pub(crate) account: Option<String>,
+    pub account: Option<String>,
+    /// Whether it has only the videos that a recovery has given up.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_given_up: bool,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(super) struct ListedVideo {
-    pub(super) id: VideoId,
+pub struct ListedVideo {
+    pub id: VideoId,
     /// Relative to the top of the export.
-    pub(super) path: PathBuf,
+    pub path: PathBuf,
 }
 
 impl Index {
     /// Returns `None` if the folder is no export.
-    pub(super) fn read(root: &Path) -> Result<Option<Self>, Failure> {
+    pub fn read(root: &Path) -> Result<Option<Self>, Failure> {
         let path = root.join(FILE);
         let bytes = match path.metadata() {
             Err(error)
@@ -90,7 +93,7 @@ impl Index {
     }
 
     /// Lists the videos that an interrupted run has written, which are known only by their JSON files.
-    pub(super) fn add_unlisted(&mut self, root: &Path) -> Result<(), Failure> {
+    pub fn add_unlisted(&mut self, root: &Path) -> Result<(), Failure> {
         let known = self.videos.iter().map(|video| &video.path).chain(&self.outdated);
         let known = BTreeSet::from_iter(known.cloned());
 

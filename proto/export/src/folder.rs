@@ -16,38 +16,35 @@ use vs_core::{
     id::VideoId,
     text::{counted, sanitize},
 };
-use vs_library::{SOURCE_ID_TAG, SOURCE_TAG, file_names::portable_name};
-use vsctl_base::context::Context;
-use vsctl_transfer::{
-    download::{nfo::NfoFile, sink::file_error},
-    scan::sidecars::{
-        exported::{EXPORT_FORMAT, ExportedVideo},
-        info_json::is_plain_site,
-    },
-};
+use vs_library::{SOURCE_ID_TAG, SOURCE_TAG, file_names::portable_name, is_plain_site};
 
-use super::{
-    describe::{WrittenVideo, detail_for_nfo, exported_video, file_date_ms},
-    index::{self, ExportOrigin, Index, ListedVideo},
-};
 use crate::{
-    format::contents::{Record, lower_case},
-    report::{Report, Status},
-    tables::{folders::FolderViewers, playlists::SavedPlaylist, sources::RemovedSource},
-    written_files::create_beside,
+    index::{self, ExportOrigin, Index, ListedVideo},
+    nfo::NfoFile,
+    tables::{FolderViewers, RemovedSource, SavedPlaylist},
+    video::{EXPORT_FORMAT, ExportedVideo},
+    written_files::{create_beside, file_error, lower_case},
 };
 
 const OWNER_ONLY: u32 = 0o700;
 const SUMS: &str = "SHA256SUMS";
 const ARCHIVE: &str = "yt-dlp-archive.txt";
 const PLAYLISTS: &str = "Playlists";
-const NOT_CARRIED: &str = "note: an export does not include accounts, links, comments, positions, other users' history, \
-    channels, settings, renditions or trash";
+
+/// The command that writes an export.
+pub trait Exporting: Sync {
+    /// Whether nothing is to be written.
+    fn is_dry_run(&self) -> bool;
+
+    /// Shows a warning or a note.
+    fn message(&self, text: &str);
+}
 
 /// An export while it is written.
-pub(crate) struct ExportFolder<'a> {
+#[expect(missing_debug_implementations, reason = "the command that exports has none")]
+pub struct ExportFolder<'a> {
     root: &'a Path,
-    context: &'a Context,
+    command: &'a dyn Exporting,
     origin: ExportOrigin,
     folders: Vec<FolderViewers>,
     earlier_videos: Vec<ListedVideo>,
@@ -63,11 +60,11 @@ pub(crate) struct ExportFolder<'a> {
 
 impl<'a> ExportFolder<'a> {
     /// Takes a folder that is new, empty, or an earlier export. Marks it as incomplete, and notes the viewers of `folders`.
-    pub(crate) fn open(
+    pub fn open(
         root: &'a Path,
         origin: ExportOrigin,
         folders: &[FolderViewers],
-        context: &'a Context,
+        command: &'a dyn Exporting,
     ) -> Result<Self, Failure> {
         let mut earlier = Index::read(root)?;
         if earlier.is_none() && fs::read_dir(root).is_ok_and(|mut files| files.next().is_some()) {
@@ -78,8 +75,11 @@ impl<'a> ExportFolder<'a> {
             .hint("use a new folder or a subfolder"));
         }
 
-        if earlier.as_ref().is_some_and(|earlier| earlier.origin != origin) {
-            let what = format!("{} is the export of another library or account", root.display());
+        if let Some(other) = earlier.as_ref().map(|it| &it.origin).filter(|it| **it != origin) {
+            let has_other_selection = other.is_given_up != origin.is_given_up;
+            let content =
+                if has_other_selection { "other videos" } else { "another library or account" };
+            let what = format!("{} is the export of {content}", root.display());
             return Err(Failure::new(ErrorCode::Conflict, what).hint("use a new folder"));
         }
 
@@ -97,7 +97,7 @@ impl<'a> ExportFolder<'a> {
         let marker = to_json(&incomplete)?;
         let mut folder = Self {
             root,
-            context,
+            command,
             origin: incomplete.origin,
             folders: incomplete.folders,
             earlier_videos: incomplete.videos,
@@ -108,21 +108,26 @@ impl<'a> ExportFolder<'a> {
             sources: BTreeSet::new(),
             sums: BTreeMap::new(),
         };
-        if !context.dry_run {
+        if !command.is_dry_run() {
             folder.make_private()?;
             folder.write(&root.join(index::FILE), &marker)?;
         }
         Ok(folder)
     }
 
+    /// Replaces the viewers of folders, for a command that learns them only after it has opened the export.
+    pub fn set_folders(&mut self, folders: Vec<FolderViewers>) {
+        self.folders = folders;
+    }
+
     /// Makes the files of earlier runs private whose videos are gone or have other viewers now. This comes before any video
     /// is written, so that a run which fails or is interrupted leaves none more open than it is. `videos` are all videos,
     /// each with its viewers if it is private.
-    pub(crate) fn update_viewers<'v>(
+    pub fn update_viewers<'v>(
         &mut self,
         videos: impl Iterator<Item = (VideoId, Option<&'v Vec<String>>)>,
     ) -> Result<(), Failure> {
-        if self.context.dry_run {
+        if self.command.is_dry_run() {
             return Ok(());
         }
 
@@ -142,29 +147,29 @@ impl<'a> ExportFolder<'a> {
         Ok(())
     }
 
-    /// Dates the file of a video, and writes its JSON file and its `.nfo`.
-    pub(crate) fn add(&mut self, record: &Record, written: &WrittenVideo) -> Result<(), Failure> {
-        if self.context.dry_run {
+    /// Dates the file of a video, and writes its JSON file and its `.nfo`. `beside` has the path
+    /// and the SHA-256 of each of its subtitles and pictures.
+    pub fn add<'b>(
+        &mut self,
+        mut video: ExportedVideo,
+        path: &Path,
+        beside: impl Iterator<Item = (&'b Path, &'b str)>,
+    ) -> Result<(), Failure> {
+        if self.command.is_dry_run() {
             return Ok(());
         }
 
-        let is_duplicate = !self.contents.insert(written.sha256.clone());
-        self.write(
-            &ExportedVideo::path_beside(&written.path),
-            &to_json(&exported_video(record, written, is_duplicate))?,
-        )?;
+        video.is_duplicate = !self.contents.insert(video.sha256.clone());
+        self.write(&ExportedVideo::path_beside(path), &to_json(&video)?)?;
 
         // Some file systems keep no dates, which the JSON file has too.
-        let date = SystemTime::UNIX_EPOCH + Duration::from_millis(file_date_ms(record));
-        let _ = File::open(&written.path).and_then(|file| file.set_modified(date));
+        let date = SystemTime::UNIX_EPOCH + Duration::from_millis(video.file_date_ms());
+        let _ = File::open(path).and_then(|file| file.set_modified(date));
 
-        let detail = detail_for_nfo(record, written.is_watched);
-        for nfo in [
-            NfoFile::of_video(&detail, &written.path),
-            NfoFile::of_series(&detail, self.root, &written.path),
-        ]
-        .into_iter()
-        .flatten()
+        let detail = video.to_detail();
+        for nfo in [NfoFile::of_video(&detail, path), NfoFile::of_series(&detail, self.root, path)]
+            .into_iter()
+            .flatten()
         {
             if nfo.write_or_update()? {
                 self.sums
@@ -172,31 +177,31 @@ impl<'a> ExportFolder<'a> {
             }
         }
 
-        for file in &written.beside {
-            self.sums.insert(self.below_top(&file.path), file.sha256.clone());
+        for (file, sha256) in beside {
+            self.sums.insert(self.below_top(file), sha256.to_owned());
         }
-        self.sums.insert(self.below_top(&written.path), written.sha256.clone());
-        self.videos.push(ListedVideo { id: record.id, path: self.below_top(&written.path) });
-        self.titles.insert(record.id, record.title.clone());
-        if let Some((site, id)) = record.tags.get(SOURCE_TAG).zip(record.tags.get(SOURCE_ID_TAG)) {
+        self.sums.insert(self.below_top(path), video.sha256.clone());
+        self.videos.push(ListedVideo { id: video.id, path: self.below_top(path) });
+        self.titles.insert(video.id, video.title.clone());
+        if let Some((site, id)) = video.tags.get(SOURCE_TAG).zip(video.tags.get(SOURCE_ID_TAG)) {
             self.sources.insert(format!("{site} {id}"));
         }
         Ok(())
     }
 
-    /// Writes the playlists, the archive file, the index and the checksums.
-    pub(crate) fn finish(
+    /// Writes the playlists, the archive file, the index and the checksums. `failed` has the videos
+    /// that this run could not write completely.
+    pub fn finish(
         mut self,
         playlists: Vec<SavedPlaylist>,
         removed_sources: Vec<RemovedSource>,
-        report: &Report<'_>,
+        failed: &HashSet<VideoId>,
     ) -> Result<(), Failure> {
-        self.context.ui.message(NOT_CARRIED);
-        if self.context.dry_run {
+        if self.command.is_dry_run() {
             return Ok(());
         }
 
-        self.keep_files_of_failed(report);
+        self.keep_files_of_failed(failed);
         self.write_playlists(&playlists)?;
         self.write_archive(&removed_sources)?;
 
@@ -204,7 +209,7 @@ impl<'a> ExportFolder<'a> {
         outdated.iter().try_for_each(|path| self.take_viewers_from(&self.root.join(path)))?;
         if !outdated.is_empty() {
             let files = counted(outdated.len(), "outdated file");
-            self.context.ui.message(&format!(
+            self.command.message(&format!(
                 "! the folder still contains {files} from earlier runs; {} lists them",
                 index::FILE
             ));
@@ -212,7 +217,7 @@ impl<'a> ExportFolder<'a> {
         let index = Index {
             format: EXPORT_FORMAT,
             origin: self.origin.clone(),
-            is_complete: !report.has_failures(),
+            is_complete: failed.is_empty(),
             videos: std::mem::take(&mut self.videos),
             outdated,
             folders: std::mem::take(&mut self.folders),
@@ -232,14 +237,11 @@ impl<'a> ExportFolder<'a> {
     }
 
     /// Lists what an earlier run has written of the videos that have failed in this one.
-    fn keep_files_of_failed(&mut self, report: &Report<'_>) {
-        let failed = report
-            .videos
-            .iter()
-            .filter(|video| video.status == Status::Failed && !self.titles.contains_key(&video.id));
-        let failed = HashSet::<VideoId>::from_iter(failed.map(|video| video.id));
-
-        for listed in self.earlier_videos.iter().filter(|video| failed.contains(&video.id)) {
+    fn keep_files_of_failed(&mut self, failed: &HashSet<VideoId>) {
+        for listed in &self.earlier_videos {
+            if !failed.contains(&listed.id) || self.titles.contains_key(&listed.id) {
+                continue;
+            }
             let Ok(Some(video)) = ExportedVideo::beside(&self.root.join(&listed.path)) else {
                 continue;
             };
@@ -266,16 +268,10 @@ impl<'a> ExportFolder<'a> {
 
     /// Makes a file private in its JSON file, because the viewers there are out of date.
     fn take_viewers_from(&mut self, video_file: &Path) -> Result<(), Failure> {
-        let Ok(Some(video)) = ExportedVideo::beside(video_file) else { return Ok(()) };
+        let Ok(Some(mut video)) = ExportedVideo::beside(video_file) else { return Ok(()) };
         let path = ExportedVideo::path_beside(video_file);
-        self.write(
-            &path,
-            &to_json(&ExportedVideo {
-                viewers: Some(Vec::new()),
-                own_viewers: Some(Vec::new()),
-                ..video
-            })?,
-        )?;
+        video.make_private();
+        self.write(&path, &to_json(&video)?)?;
 
         // The owner may delete it with its video.
         self.sums.remove(&self.below_top(&path));
@@ -316,7 +312,7 @@ impl<'a> ExportFolder<'a> {
             .count();
         if of_plain_sites > 0 {
             let videos = counted(of_plain_sites, "video");
-            self.context.ui.message(&format!(
+            self.command.message(&format!(
                 "note: standalone yt-dlp will not recognise {videos} in {ARCHIVE} (imported from pages or feeds)"
             ));
         }
@@ -338,7 +334,7 @@ impl<'a> ExportFolder<'a> {
         let mode = fs::set_permissions(self.root, Permissions::from_mode(OWNER_ONLY))
             .and_then(|()| self.root.metadata());
         if !mode.is_ok_and(|folder| folder.permissions().mode() & 0o777 == OWNER_ONLY) {
-            self.context.ui.message(
+            self.command.message(
                 "! cannot restrict access to this folder; other users can read its private videos",
             );
         }

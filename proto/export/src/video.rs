@@ -1,4 +1,4 @@
-//! The JSON file that `vsctl export` writes beside each video (`man/guide/internals/formats.md`).
+//! The JSON file that an export has beside each video (`man/guide/internals/formats.md`).
 
 use std::{
     collections::BTreeMap,
@@ -8,6 +8,7 @@ use std::{
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
+use vs_client::sidecar::text::read_with;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -16,11 +17,15 @@ use vs_core::{
     media::details::{Chapter, TrackDetails},
 };
 use vs_library::{
-    artwork::Artwork, files::kinds::EXPORTED_JSON_ENDING, marks::Mark, naming::VideoFacts,
+    SOURCE_ID_TAG,
+    artwork::Artwork,
+    file_names::portable_name,
+    files::kinds::EXPORTED_JSON_ENDING,
+    folder::{FOLDER_TAG, FolderPath},
+    marks::Mark,
+    naming::{StoredNames, VideoFacts},
 };
 use vs_wire::v1;
-
-use super::text::read_with;
 
 pub const EXPORT_FORMAT: u32 = 1;
 const FILE_MIB_MAX: u64 = 16;
@@ -53,6 +58,10 @@ pub struct ExportedVideo {
     /// The viewers of the video itself.
     #[serde(deserialize_with = "Option::deserialize")]
     pub own_viewers: Option<Vec<String>>,
+    /// Whether `vsd extract` has found no accounts in its library. If it is private, then only as a precaution, and a
+    /// library without accounts takes it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub had_no_accounts: bool,
     pub facts: ExportedFacts,
     /// For other programs, like `marks`. An upload takes both from the file and from `facts`.
     pub chapters: Vec<Chapter>,
@@ -88,6 +97,76 @@ impl ExportedVideo {
         path
     }
 
+    /// Lets nobody but its owner see it.
+    pub fn make_private(&mut self) {
+        self.viewers = Some(Vec::new());
+        self.own_viewers = Some(Vec::new());
+        self.had_no_accounts = false;
+    }
+
+    /// Describes a video whose file was joined from its tracks, which tell neither their chapters
+    /// nor their date. `recorded_ms` is 0 if it is unknown.
+    pub fn describe_as_joined(&mut self, chapters: &[Chapter], recorded_ms: u64) {
+        let facts = &mut self.facts.known;
+        facts.chapters = chapters.to_vec();
+        if recorded_ms > 0 && facts.date.is_none() {
+            facts.recorded_ms = Some(recorded_ms);
+        }
+
+        // Every upload has the name of a file, and a recorded stream has none.
+        if self.file_name.is_empty() {
+            facts.ignore_new_file_name();
+            self.file_name = portable_name(&self.title) + ".mp4";
+        }
+        self.file_name = Path::new(&self.file_name).with_extension("mp4").display().to_string();
+    }
+
+    /// Describes the video as a library would, as far as a `.nfo` and the name of its file need it.
+    #[must_use]
+    pub fn to_detail(&self) -> v1::VideoDetail {
+        let facts = &self.facts.known;
+        let folder = &FolderPath::of_tag(self.tags.get(FOLDER_TAG).map_or("", String::as_str));
+        let title = self.stored_title.as_ref().unwrap_or(&self.title);
+        let naming = StoredNames { title, file_name: &self.file_name, folder, facts }.naming();
+
+        let video = v1::Video {
+            id: self.id.to_string(),
+            title_parts: Some(naming.title_parts().into()),
+            title: naming.title,
+            kind: Some(v1::VideoKind::from(naming.kind).into()),
+            series: naming.series.unwrap_or_default(),
+            season: naming.season,
+            episode: naming.episode,
+            year: naming.year,
+            edition: naming.edition.unwrap_or_default(),
+            description: self.description.clone(),
+            tags: self
+                .tags
+                .clone()
+                .into_iter()
+                .map(|(key, value)| v1::Tag { key, value })
+                .collect(),
+            file_name: self.file_name.clone(),
+            watched: self.is_watched,
+            ..Default::default()
+        };
+        v1::VideoDetail {
+            video: Some(video),
+            about: facts.about.clone().map(|about| (*about).into()),
+            about_series: facts.about_series.clone().map(|about| (*about).into()),
+            ..Default::default()
+        }
+    }
+
+    /// Returns the date for its file. That of a download is the day of its publication, and not that of its import.
+    pub(crate) fn file_date_ms(&self) -> u64 {
+        match self.facts.known.recorded_ms {
+            Some(published_ms) if self.tags.contains_key(SOURCE_ID_TAG) => published_ms,
+            _ if self.file_modified_ms > 0 => self.file_modified_ms,
+            _ => self.created_at_ms,
+        }
+    }
+
     /// Reads the file beside a video, if there is one. One that is damaged is an error, since the video may be private.
     pub fn beside(video_file: &Path) -> Result<Option<Self>, Failure> {
         let path = Self::path_beside(video_file);
@@ -118,7 +197,7 @@ impl ExportedVideo {
 
 impl ExportedSidecar {
     /// Reads and verifies the file. A symbolic link is refused, since it could lead out of the export.
-    pub(crate) fn read(&self, video_file: &Path) -> Result<v1::Sidecar, String> {
+    pub fn read(&self, video_file: &Path) -> Result<v1::Sidecar, String> {
         let path = video_file.with_file_name(&self.file);
         let metadata = path.symlink_metadata().map_err(|error| error.to_string())?;
         if !metadata.is_file() || metadata.len() > SIDECAR_BYTES_MAX as u64 {

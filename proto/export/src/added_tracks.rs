@@ -6,7 +6,7 @@ use vs_wire::v1;
 
 /// Which tracks of one video came with files of their own.
 #[derive(Debug)]
-pub(crate) struct AddedTracks {
+pub struct AddedTracks {
     /// The codecs of the subtitles in the original. Their tracks are named `s0`, `s1` and so on.
     embedded_codecs: Vec<String>,
     /// The SHA-256 of those that could not be read when the video was repaired.
@@ -14,7 +14,7 @@ pub(crate) struct AddedTracks {
 }
 
 impl AddedTracks {
-    pub(crate) fn of(manifest: &VideoManifest, detail: &v1::VideoDetail) -> Self {
+    pub fn of(manifest: &VideoManifest, detail: &v1::VideoDetail) -> Self {
         let lost = lost_tracks(detail);
 
         let source = detail.source.clone().filter(|_| manifest.track(ORIGINAL_TRACK).is_some());
@@ -24,12 +24,18 @@ impl AddedTracks {
         Self { embedded_codecs: embedded.map(|stream| stream.codec.clone()).collect(), lost }
     }
 
-    pub(crate) fn is_lost(&self, sha256: &String) -> bool {
+    /// For a video whose original has text subtitles of these codecs, in order.
+    #[must_use]
+    pub fn with_embedded(embedded_codecs: Vec<String>) -> Self {
+        Self { embedded_codecs, lost: Vec::new() }
+    }
+
+    pub fn is_lost(&self, sha256: &String) -> bool {
         self.lost.contains(sha256)
     }
 
     /// Every poster counts, because cover art cannot be told from a poster that replaced it.
-    pub(crate) fn contains(&self, track: &Track) -> bool {
+    pub fn contains(&self, track: &Track) -> bool {
         // An added file gets the name of a removed track, so the codec has to fit as well.
         let number = track.name.strip_prefix('s').and_then(|number| number.parse::<usize>().ok());
         let source_codec = track.transcoded_from.as_ref().unwrap_or(&track.codec);
@@ -40,7 +46,7 @@ impl AddedTracks {
 }
 
 /// The SHA-256 of the added tracks that a video has lost in a repair, as records write it.
-pub(crate) fn lost_tracks(detail: &v1::VideoDetail) -> Vec<String> {
+pub fn lost_tracks(detail: &v1::VideoDetail) -> Vec<String> {
     let hashes = detail.lost_tracks.iter().filter_map(|hash| vs_wire::hash_from_wire(hash).ok());
     hashes.map(|hash| hash.to_string()).collect()
 }

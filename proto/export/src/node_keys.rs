@@ -11,35 +11,35 @@ use vs_library::naming::VideoFacts;
 use vs_wire::v1;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub(crate) struct NodeKeys(Map<String, Value>);
+pub struct NodeKeys(Map<String, Value>);
 
 impl NodeKeys {
     /// Parses a JSON object. An earlier release sends an empty text.
-    pub(crate) fn from_wire(json: &str) -> Self {
+    pub fn from_wire(json: &str) -> Self {
         serde_json::from_str(json).unwrap_or_default()
     }
 
-    pub(crate) fn to_wire(&self) -> String {
+    pub fn to_wire(&self) -> String {
         if self.0.is_empty() { String::new() } else { Value::Object(self.0.clone()).to_string() }
     }
 }
 
 /// The facts of a video, with those that only a later release knows.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub(crate) struct SavedFacts {
+pub struct SavedFacts {
     #[serde(flatten)]
-    pub(crate) known: VideoFacts,
+    pub known: VideoFacts,
     #[serde(flatten)]
-    pub(crate) more: NodeKeys,
+    pub more: NodeKeys,
 }
 
 impl SavedFacts {
-    pub(crate) fn of(settings: &v1::VideoSettings) -> Self {
+    pub fn of(settings: &v1::VideoSettings) -> Self {
         let written = serde_json::from_str::<Self>(&settings.facts_json).unwrap_or_default();
         Self { known: settings.video_facts(), more: written.more }
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
 }

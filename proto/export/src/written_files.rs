@@ -1,10 +1,11 @@
-//! Names and writes the files that are taken out of a backup or a library.
+//! Names and writes the files that are taken out of a library, a backup or chunk directories.
 //!
 //! Invariant: a file gets its name when it is verified and durable, and never replaces another.
 
 use std::{
     collections::HashSet,
     fs::{DirBuilder, Permissions},
+    io,
     os::unix::fs::{DirBuilderExt, PermissionsExt},
     path::{Path, PathBuf},
     time::{Duration, SystemTime},
@@ -12,16 +13,41 @@ use std::{
 
 use tempfile::NamedTempFile;
 use vs_client::cli::rename::rename_no_replace;
-use vs_core::error::Failure;
-use vsctl_transfer::{
-    download::sink::file_error,
-    scan::checksum::{has_content, length_and_hash},
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
 };
 
-use crate::{format::contents::lower_case, medium::source::Content};
+use crate::checksum::{has_content, length_and_hash};
+
+/// What the file of a track has to hold.
+#[derive(Clone, Copy, Debug)]
+pub struct Content {
+    pub bytes: u64,
+    pub sha256: Hash,
+}
+
+/// The failure for a local file. A full disk gets its own code and a hint.
+pub fn file_error(path: &Path, action: &str, error: &io::Error) -> Failure {
+    let what = format!("cannot {action} {}", path.display());
+    match error.kind() {
+        io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded | io::ErrorKind::FileTooLarge => {
+            Failure::new(ErrorCode::NoSpace, what)
+                .because(error)
+                .hint("free some space, then run the same command with `--resume`")
+        }
+        _ => Failure::new(ErrorCode::LocalFile, what).because(error),
+    }
+}
+
+/// The form in which paths are compared, since USB disks ignore the case.
+#[must_use]
+pub fn lower_case(path: &Path) -> String {
+    path.to_string_lossy().to_lowercase()
+}
 
 /// Only the owner may enter the folders that are made for it, since a backup has private videos too.
-pub(crate) fn create_beside(path: &Path) -> Result<NamedTempFile, Failure> {
+pub fn create_beside(path: &Path) -> Result<NamedTempFile, Failure> {
     let folder = path.parent().unwrap_or(path);
     let created = DirBuilder::new().recursive(true).mode(0o700).create(folder).and_then(|()| {
         let mut builder = tempfile::Builder::new();
@@ -32,7 +58,7 @@ pub(crate) fn create_beside(path: &Path) -> Result<NamedTempFile, Failure> {
 }
 
 /// `modified_ms` is 0 if the uploaded file had no date.
-pub(crate) fn publish(file: NamedTempFile, path: &Path, modified_ms: u64) -> Result<(), Failure> {
+pub fn publish(file: NamedTempFile, path: &Path, modified_ms: u64) -> Result<(), Failure> {
     if modified_ms > 0 {
         // Some file systems keep no dates, which is no reason to lose the file.
         let _ = file
@@ -43,7 +69,7 @@ pub(crate) fn publish(file: NamedTempFile, path: &Path, modified_ms: u64) -> Res
     rename_no_replace(file.path(), path).map_err(|error| file_error(path, "write", &error))
 }
 
-pub(crate) async fn content_of(path: &Path) -> Result<Content, Failure> {
+pub async fn content_of(path: &Path) -> Result<Content, Failure> {
     let (bytes, sha256) =
         length_and_hash(path).await.map_err(|error| file_error(path, "read", &error))?;
     Ok(Content { bytes, sha256 })
@@ -51,11 +77,11 @@ pub(crate) async fn content_of(path: &Path) -> Result<Content, Failure> {
 
 /// The paths that one run has given to files, in lower case.
 #[derive(Debug, Default)]
-pub(crate) struct TakenPaths(HashSet<String>);
+pub struct TakenPaths(HashSet<String>);
 
 /// Where a file belongs.
 #[derive(Debug)]
-pub(crate) enum Destination {
+pub enum Destination {
     Free(PathBuf),
     /// The path has these bytes already.
     Present(PathBuf),
@@ -63,7 +89,7 @@ pub(crate) enum Destination {
 
 impl TakenPaths {
     /// Takes the first of endless paths that is free, or has these bytes already.
-    pub(crate) async fn take(
+    pub async fn take(
         &mut self,
         paths: impl Iterator<Item = PathBuf>,
         content: Content,

@@ -13,7 +13,7 @@ use vs_library::{
 };
 use vs_wire::v1;
 
-use super::sink::file_error;
+use crate::written_files::file_error;
 
 /// How our own files begin. It tells them from those of people, of other programs and of other videos.
 fn head_for(subject: &str) -> String {
@@ -76,7 +76,7 @@ impl NfoFile {
         self.write_unless(|_| true)
     }
 
-    /// Writes the file, replacing an existing one only if `vsctl` wrote that. Returns whether the file now has this text.
+    /// Writes the file, replacing an existing one only if V-Stack wrote that. Returns whether the file now has this text.
     pub fn write_or_update(&self) -> Result<bool, Failure> {
         self.write_unless(|old| !old.starts_with(self.head.as_bytes()))
     }
