@@ -44,7 +44,9 @@ pub mod wait;
 
 pub use crate::{
     hash::{sha256, sha256_of},
-    nodes::{Cluster, Dev, FirstStart, Mount, Node, Timing, ask, data_disks, system_disk},
+    nodes::{
+        Cluster, Dev, FirstStart, Mount, Node, Timing, ask, data_disks, files_below, system_disk,
+    },
     program::{Checked, Output},
     proxy::{Cut, Link, Proxy},
     tools::{Tools, Upload},

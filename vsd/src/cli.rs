@@ -287,7 +287,7 @@ pub fn main() -> ExitCode {
         Command::Fsck(args) => fsck::main(&args),
         Command::Inspect(command) => inspect::main(&command).map(|()| Exit::Ok),
         Command::Snapshot(command) => snapshot::main(&command).map(|()| Exit::Ok),
-        Command::Extract(args) => extract::main(&args).map(|()| Exit::Ok),
+        Command::Extract(args) => extract::run(&args).map(|()| Exit::Ok),
         Command::Recover(args) => recover::main(&args).map(|()| Exit::Ok),
     };
 

@@ -13,7 +13,7 @@ pub use self::{
     cluster::Cluster,
     dev::Dev,
     mount::Mount,
-    node::{FirstStart, Node},
+    node::{FirstStart, Node, files_below},
     observe::ask,
     timing::Timing,
 };

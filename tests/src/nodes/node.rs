@@ -460,7 +460,8 @@ fn pid(pid: u32) -> Pid {
 }
 
 /// Every file in a folder and the folders in it.
-pub(super) fn files_below(folder: &Path) -> Vec<PathBuf> {
+#[must_use]
+pub fn files_below(folder: &Path) -> Vec<PathBuf> {
     let mut files = Vec::new();
     let mut folders = vec![folder.to_owned()];
     while let Some(folder) = folders.pop() {

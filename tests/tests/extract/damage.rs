@@ -19,14 +19,13 @@ use vs_tests::{
     storage::Video,
 };
 
-use super::support::{checksums_in, extract, files_in};
+use super::support::{PARTIAL, checksums_in, extract, files_in};
 
 const VIDEOS: u64 = 4;
 const BLOCK_BYTES: u64 = 64 << 10;
 /// At least what the header and the authentication tag add to a stored chunk.
 const RECORD_OVERHEAD_BYTES: u64 = 128;
 const JOURNAL_BLOCK_BYTES: u64 = 4 << 10;
-const PARTIAL: i32 = 9;
 
 /// The only data disk of a library whose system disk is gone.
 struct ShelvedDisk {

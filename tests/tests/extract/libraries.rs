@@ -5,19 +5,16 @@ use std::{fs, path::Path};
 use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 use vs_tests::{
-    Cluster, Node, Tools,
+    Cluster, Node,
     line::{must, vsctl},
     media::{Clip, numbered},
-    s3::S3,
+    s3::{S3, await_scheme, move_to},
     secured::Library,
     storage::{Video, await_collected, await_healthy, flip_bit},
-    wait::poll_slowly,
 };
 
-use super::support::{checksums_in, extract, files_in, has_video};
+use super::support::{PARTIAL, checksums_in, extract, files_in, has_video};
 use crate::recovery::support::store;
-
-const PARTIAL: i32 = 9;
 
 /// Uploads an export to a new library with accounts, and returns who may see these videos there.
 fn viewers_after_upload<const N: usize>(export: &Path, videos: [&Video; N]) -> [Value; N] {
@@ -95,10 +92,6 @@ fn an_incomplete_video_is_named_and_salvaged() {
         .says(&["is not a chunk directory", "chunks"]);
 }
 
-fn await_scheme(tools: &Tools, video: &Video, scheme: &str) {
-    poll_slowly(scheme, || (video.scheme(tools) == scheme).then_some(()));
-}
-
 #[test]
 fn a_video_in_a_tier_is_named() {
     let Some(s3) = S3::start() else { return };
@@ -107,8 +100,7 @@ fn a_video_in_a_tier_is_named() {
     tools.configure(&[("drop.delay", "1s")]);
     let video = store(tools, 1);
     must(tools, &format!("tier add cold s3://films/cold {} --key-file cold.key", s3.flags()));
-    must(tools, &format!("redundancy set {} tier:cold", video.id));
-    await_scheme(tools, &video, "tier:cold");
+    move_to(tools, &video, "cold");
     node.await_metric("vsd_sweep_dropped_total", |dropped| dropped > 0.0);
     node.stop(Signal::SIGTERM);
 

@@ -5,7 +5,10 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use vs_tests::{Output, program, sha256, storage::Video};
+use vs_tests::{Output, files_below, program, sha256, storage::Video};
+
+/// The exit code of a run that has left something out.
+pub(super) const PARTIAL: i32 = 9;
 
 /// Extracts these directories into `to`.
 pub(crate) fn extract(dirs: &[PathBuf], to: &Path, flags: &[&str]) -> Output {
@@ -15,8 +18,7 @@ pub(crate) fn extract(dirs: &[PathBuf], to: &Path, flags: &[&str]) -> Output {
 
 /// Lists the files below a folder, which may not exist, in order.
 pub(crate) fn files_in(folder: &Path) -> Vec<PathBuf> {
-    let found = program::run(program::bare("find").arg(folder).args(["-type", "f"])).out();
-    let mut files: Vec<_> = found.lines().map(PathBuf::from).collect();
+    let mut files = files_below(folder);
     files.sort();
     files
 }

@@ -5,10 +5,11 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use vsd_base::config::Config;
 use vsd_cluster::journal::survey::DiskSurvey;
 use vsd_core_state::meta::table::{DirRecord, DirState};
 use vsd_store::storage::identity::{IS_NEW, IS_RETIRED};
+
+use super::journal_access::saved_config;
 
 /// Lists the paths of the directories that are not among the surveyed ones, and were not retired.
 ///
@@ -19,8 +20,7 @@ pub(super) fn absent_dirs_of(
     records: &[DirRecord],
     configured: &[PathBuf],
 ) -> Vec<String> {
-    let saved = survey.context().and_then(|context| toml::from_str::<Config>(&context.config).ok());
-    let saved_dirs = saved.map(|saved| saved.storage.dirs).unwrap_or_default();
+    let saved_dirs = saved_config(survey).map(|saved| saved.storage.dirs).unwrap_or_default();
     let is_configured =
         |path: &Path| configured.iter().chain(&saved_dirs).any(|dir| path.ends_with(dir));
 

@@ -1,8 +1,9 @@
-//! Tells a journal that only cannot be opened from one that is damaged.
+//! What the commands that read journals share: the saved configuration, and the errors for journals that cannot be used.
 
 use std::io;
 
 use vs_core::error::{ErrorCode, Failure};
+use vsd_base::config::Config;
 use vsd_cluster::journal::survey::DiskSurvey;
 use vsd_core_cluster::journal::reader::ScanError;
 
@@ -53,4 +54,9 @@ pub(super) fn no_complete_journal(survey: &DiskSurvey) -> Failure {
         failure = failure.because(format!("the journal in {} is damaged", dir.path.display()));
     }
     failure
+}
+
+/// Returns the configuration that the newest journal has saved, if this release can read it.
+pub(super) fn saved_config(survey: &DiskSurvey) -> Option<Config> {
+    toml::from_str(&survey.context()?.config).ok()
 }

@@ -10,6 +10,24 @@ use super::steps::{StepRow, Steps};
 /// How many chunks of the first writer are shown.
 const CHUNKS_SHOWN: usize = 3;
 
+/// The parts of the story, in their order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Part {
+    Ballot,
+    Chunks,
+    Takeover,
+}
+
+impl Part {
+    fn as_str(self) -> &'static str {
+        match self {
+            Self::Ballot => "ballot",
+            Self::Chunks => "chunks",
+            Self::Takeover => "takeover",
+        }
+    }
+}
+
 /// The messages of one chunk so far.
 #[derive(Clone, Copy, Debug, Default)]
 struct ChunkMessages {
@@ -28,13 +46,13 @@ pub(super) fn rows(mut steps: Steps) -> Vec<StepRow> {
 
     let mut rows: Vec<StepRow> = Vec::new();
     let mut messages: HashMap<String, ChunkMessages> = HashMap::new();
-    let mut part = "ballot";
+    let mut part = Part::Ballot;
     for (node, step) in &steps {
         let text = match step.kind() {
             StepKind::Put | StepKind::Durable | StepKind::Failed
-                if chunks.contains(&step.chunk) && part != "takeover" =>
+                if chunks.contains(&step.chunk) && part != Part::Takeover =>
             {
-                part = "chunks";
+                part = Part::Chunks;
                 describe_chunk_step(step, messages.entry(step.chunk.clone()).or_default())
             }
             StepKind::Granted if rows.is_empty() => {
@@ -44,9 +62,9 @@ pub(super) fn rows(mut steps: Steps) -> Vec<StepRow> {
                 )
             }
             // Only the first writer's stall belongs to the story.
-            StepKind::Stalled if part == "takeover" => continue,
+            StepKind::Stalled if part == Part::Takeover => continue,
             StepKind::Stalled | StepKind::Granted | StepKind::Fenced => {
-                part = "takeover";
+                part = Part::Takeover;
                 describe_writer_step(step)
             }
             StepKind::Committed => describe_writer_step(step),
@@ -54,7 +72,7 @@ pub(super) fn rows(mut steps: Steps) -> Vec<StepRow> {
         };
 
         rows.push(StepRow {
-            part,
+            part: part.as_str(),
             at_us: step.at_us.saturating_sub(start_us),
             node: node.clone(),
             kind: step.kind.clone(),
@@ -124,12 +142,13 @@ fn describe_writer_step(step: &Step) -> String {
 
 /// Ends the part on chunks with the number of messages that one of them took.
 fn insert_count(rows: &mut Vec<StepRow>, (chunk, messages): (&String, ChunkMessages)) {
-    let Some(last) = rows.iter().rposition(|row| row.part == "chunks" && row.peer.is_some()) else {
+    let part = Part::Chunks.as_str();
+    let Some(last) = rows.iter().rposition(|row| row.part == part && row.peer.is_some()) else {
         return;
     };
     let ChunkMessages { puts, responses } = messages;
     let count = StepRow {
-        part: "chunks",
+        part,
         at_us: rows[last].at_us,
         node: rows[last].node.clone(),
         kind: StepKind::Count.as_str().to_owned(),

@@ -20,7 +20,10 @@ use vsd_core_cluster::journal::{
     replay::Replay,
 };
 use vsd_core_engine::storage::{cipher::KeyRing, salvage::SalvageIndex, superblock_numbers};
-use vsd_core_state::meta::{TableError, View};
+use vsd_core_state::meta::{
+    TableError, View,
+    table::{AssetIdState, VideoRecord},
+};
 use vsd_store::storage::disk::ReadOnlyDisk;
 
 use super::report::Report;
@@ -42,7 +45,7 @@ pub(super) struct Disks {
     pub(super) journals: DiskSurvey,
     dir_count: usize,
     /// The videos that a node has found only in a given-up history.
-    pub(super) given_up: OwnVideos,
+    given_up: OwnVideos,
 }
 
 impl Disks {
@@ -87,31 +90,60 @@ impl Disks {
         })
     }
 
+    /// Whether a node has found this video only in a given-up history.
+    pub(super) fn is_given_up(&self, video: &VideoRecord) -> bool {
+        self.given_up.get(&video.id) == Some(&video.asset)
+    }
+
+    /// Says why the library may have changed after the end of its newest history, if it may. `library` is
+    /// the state at that end.
+    pub(super) fn why_outdated(
+        &self,
+        newest: &Replay<'_, ReadOnlyDisk>,
+        library: View<'_>,
+    ) -> Result<Option<String>, TableError> {
+        if self.has_later_chunks(library)? {
+            return Ok(Some("some chunks are newer than the journal".to_owned()));
+        }
+        if let Some(dir) = self.absent_dirs(library)?.first() {
+            let why =
+                format!("the directory that was at {dir} is absent, and may have a newer journal");
+            return Ok(Some(why));
+        }
+
+        let dirs = &self.journals.dirs[..self.dir_count];
+        let positions = self.journals.positions();
+        let why = if dirs.iter().any(|dir| dir.unreadable.is_some()) {
+            "a journal cannot be read"
+        } else if positions.iter().any(|(_, seen)| newest.divergence_of(*seen).is_some()) {
+            "a directory has changes that the longest journal does not"
+        } else if self.journals.newest_file().is_some_and(|file| file.is_ended) {
+            "the library has continued without its journal"
+        } else if !dirs.iter().any(|dir| dir.intact_end() == Some(newest.last)) {
+            "the end of the journal is damaged or missing"
+        } else {
+            return Ok(None);
+        };
+        Ok(Some(why.to_owned()))
+    }
+
+    /// Whether a chunk belongs to an asset that the library has not allocated yet.
+    fn has_later_chunks(&self, library: View<'_>) -> Result<bool, TableError> {
+        for asset in self.chunks.bytes_by_asset().into_keys() {
+            if library.asset_id_state(asset)? == AssetIdState::Unallocated {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
     /// Lists the directories that the members of a library have, and that were not given.
-    pub(super) fn absent_dirs(&self, library: View<'_>) -> Result<Vec<String>, TableError> {
+    fn absent_dirs(&self, library: View<'_>) -> Result<Vec<String>, TableError> {
         let mut records = Vec::new();
         for node in library.all_nodes()?.iter().filter(|node| !node.removed) {
             records.extend(library.dirs_of(node.id)?);
         }
         Ok(absent_dirs_of(&self.journals, &records, &[]))
-    }
-
-    /// Says why the library may have changed after the end of its newest history, if it may.
-    pub(super) fn why_outdated(&self, newest: &Replay<'_, ReadOnlyDisk>) -> Option<&'static str> {
-        let dirs = &self.journals.dirs[..self.dir_count];
-        let positions = self.journals.positions();
-
-        if dirs.iter().any(|dir| dir.unreadable.is_some()) {
-            Some("a journal cannot be read")
-        } else if positions.iter().any(|(_, seen)| newest.divergence_of(*seen).is_some()) {
-            Some("a directory has changes that the longest journal does not")
-        } else if self.journals.newest_file().is_some_and(|file| file.is_ended) {
-            Some("the library has continued without its journal")
-        } else if !dirs.iter().any(|dir| dir.intact_end() == Some(newest.last)) {
-            Some("the end of the journal is damaged or missing")
-        } else {
-            None
-        }
     }
 }
 

@@ -66,38 +66,33 @@ impl Listing {
         let newest = planned[0].last;
         let (replays, histories) = replay_each(planned, scratch, report)?;
 
-        let mut listing = Self {
-            videos: Vec::new(),
-            unnamed_bytes: 0,
-            histories,
-            selection,
-            are_viewers_known: false,
-            has_accounts: false,
-            decided: BTreeSet::new(),
-        };
-        for history in &listing.histories {
-            listing.has_accounts |= View::new(&history.tables()).security()?.is_some();
-        }
-
-        let has_later_chunks = listing.count_unnamed_chunks(disks)?;
-        let absent_dirs = disks.absent_dirs(View::new(&listing.histories[0].tables()))?;
-        let outdated = if replays[0].last != newest {
-            Some("the newest journal cannot be replayed".to_owned())
-        } else if has_later_chunks {
-            Some("some chunks are newer than the journal".to_owned())
-        } else if let Some(dir) = absent_dirs.first() {
-            Some(format!("the directory that was at {dir} is absent, and may have a newer journal"))
+        let outdated = if replays[0].last == newest {
+            disks.why_outdated(&replays[0], View::new(&histories[0].tables()))?
         } else {
-            disks.why_outdated(&replays[0]).map(str::to_owned)
+            Some("the newest journal cannot be replayed".to_owned())
         };
-
-        listing.are_viewers_known = outdated.is_none();
-        if let Some(why) = outdated.filter(|_| selection != Selection::GivenUp) {
+        if let Some(why) = &outdated
+            && selection != Selection::GivenUp
+        {
             report.message(&format!(
                 "! all videos are private, since their viewers may have changed: {why}"
             ));
         }
 
+        let mut has_accounts = false;
+        for history in &histories {
+            has_accounts |= View::new(&history.tables()).security()?.is_some();
+        }
+
+        let mut listing = Self {
+            videos: Vec::new(),
+            unnamed_bytes: count_unnamed_bytes(disks, &histories)?,
+            histories,
+            selection,
+            are_viewers_known: outdated.is_none(),
+            has_accounts,
+            decided: BTreeSet::new(),
+        };
         listing.add_newest(disks)?;
         for older in 1..replays.len() {
             listing.add_given_up(older, &replays, disks)?;
@@ -119,39 +114,12 @@ impl Listing {
         &self.histories[video.history]
     }
 
-    /// Sets [`Self::unnamed_bytes`]. Returns whether any chunk was uploaded after the end of the newest history.
-    fn count_unnamed_chunks(&mut self, disks: &Disks) -> Result<bool, TableError> {
-        let mut has_later_chunks = false;
-        for (asset, bytes) in disks.chunks.bytes_by_asset() {
-            let mut is_named = false;
-            for (at, history) in self.histories.iter().enumerate() {
-                let tables = history.tables();
-                let view = View::new(&tables);
-                let state = view.asset_id_state(asset)?;
-
-                has_later_chunks |= at == 0 && state == AssetIdState::Unallocated;
-                is_named |= match state {
-                    AssetIdState::Live | AssetIdState::Dead => true,
-                    AssetIdState::Open => !view.videos_of(asset, 1)?.is_empty(),
-                    AssetIdState::Unallocated | AssetIdState::Unknown => false,
-                };
-            }
-            if !is_named {
-                self.unnamed_bytes += bytes;
-            }
-        }
-        Ok(has_later_chunks)
-    }
-
     fn add_newest(&mut self, disks: &Disks) -> Result<(), Failure> {
         for record in all_videos(&self.histories[0])? {
             // The library may keep no journal, and then an archived one is the newest.
-            let is_given_up = disks.given_up.get(&record.id) == Some(&record.asset);
-            self.add(
-                record,
-                if is_given_up { VideoState::GivenUp } else { VideoState::Listed },
-                0,
-            )?;
+            let state =
+                if disks.is_given_up(&record) { VideoState::GivenUp } else { VideoState::Listed };
+            self.add(record, state, 0)?;
         }
         Ok(())
     }
@@ -177,9 +145,7 @@ impl Listing {
         }
 
         // A node has made the comparison when more was known.
-        records.retain(|record| {
-            unknown.contains(&record.id) || disks.given_up.get(&record.id) == Some(&record.asset)
-        });
+        records.retain(|record| unknown.contains(&record.id) || disks.is_given_up(record));
         records.into_iter().try_for_each(|record| self.add(record, VideoState::GivenUp, older))
     }
 
@@ -324,6 +290,28 @@ fn replay_each<'a>(
     }
     failures.into_iter().for_each(|failure| report.add_unread(failure));
     Ok(replayed.into_iter().unzip())
+}
+
+/// Adds up the chunks whose upload no history has seen to its end.
+fn count_unnamed_bytes(disks: &Disks, histories: &[ReplayedHistory]) -> Result<u64, TableError> {
+    let mut unnamed_bytes = 0;
+    for (asset, bytes) in disks.chunks.bytes_by_asset() {
+        let mut is_named = false;
+        for history in histories {
+            let tables = history.tables();
+            let view = View::new(&tables);
+            is_named |= match view.asset_id_state(asset)? {
+                AssetIdState::Live | AssetIdState::Dead => true,
+                AssetIdState::Open => !view.videos_of(asset, 1)?.is_empty(),
+                AssetIdState::Unallocated | AssetIdState::Unknown => false,
+            };
+        }
+
+        if !is_named {
+            unnamed_bytes += bytes;
+        }
+    }
+    Ok(unnamed_bytes)
 }
 
 fn all_videos(history: &ReplayedHistory) -> Result<Vec<VideoRecord>, TableError> {

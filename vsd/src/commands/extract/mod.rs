@@ -75,13 +75,9 @@ impl ExtractArgs {
 }
 
 /// Runs `vsd extract`.
-pub(crate) fn main(args: &ExtractArgs) -> Result<(), Failure> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let runtime = runtime.map_err(|error| {
-        Failure::new(ErrorCode::Internal, "cannot start threads").because(error)
-    })?;
-
-    runtime.block_on(Box::pin(extract(args))).map_err(|failure| match failure.code {
+#[tokio::main(flavor = "current_thread")]
+pub(crate) async fn run(args: &ExtractArgs) -> Result<(), Failure> {
+    Box::pin(extract(args)).await.map_err(|failure| match failure.code {
         ErrorCode::NoSpace => failure.hint(
             "free enough space for the videos and a copy of the metadata, then run the same command again",
         ),

@@ -58,7 +58,7 @@ use super::{
     rehearsal,
     source::{Loss, Sources},
 };
-use crate::commands::{file_owner::FileOwner, stopped_node::lock_path};
+use crate::commands::{file_owner::FileOwner, journal_access, stopped_node::lock_path};
 
 /// The file in the data directory that gets the configuration from the journal.
 const CONFIG_FILE: &str = "recovered.toml";
@@ -342,8 +342,7 @@ fn report_intact(root: &Path) -> Result<(), Failure> {
 
 /// Writes the configuration that the journal has saved, with the paths of this recovery.
 fn save_config(survey: &DiskSurvey, config: &Config) -> Result<Option<PathBuf>, Failure> {
-    let saved = survey.context().and_then(|context| toml::from_str::<Config>(&context.config).ok());
-    let Some(mut saved) = saved else { return Ok(None) };
+    let Some(mut saved) = journal_access::saved_config(survey) else { return Ok(None) };
 
     let root = absolute(&config.node.data_dir).unwrap_or_else(|_| config.node.data_dir.clone());
     saved.node.data_dir.clone_from(&root);
