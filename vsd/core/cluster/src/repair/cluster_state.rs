@@ -19,7 +19,7 @@ use vsd_core_state::meta::{
     table::{JobState, LeaderTerm, SettingName},
 };
 
-use super::margin::ClusterWidth;
+use super::{margin::ClusterWidth, split_cache::SplitCache};
 use crate::cluster::{
     io::{ChunkQuery, MetaState, NodeHost},
     view::{ClusterNode, ClusterView},
@@ -55,6 +55,10 @@ impl MisplacedReplicas {
         rows.sort_unstable_by_key(|row| (row.chunk, row.location));
         rows.dedup();
         rows
+    }
+
+    pub(super) fn chunks(&self) -> impl Iterator<Item = ChunkHash> + '_ {
+        self.0.keys().copied()
     }
 
     /// Whether a replica of this group is among them.
@@ -148,6 +152,8 @@ pub(crate) struct PassContext {
     pub(crate) bytes_per_s: u64,
     pub(crate) concurrency: usize,
     pub(crate) width: ClusterWidth,
+    /// What earlier passes have found out about the manifests.
+    pub(crate) splits: SplitCache,
 }
 
 /// One node, as it was when the pass began.
@@ -289,6 +295,7 @@ impl PassContext {
             term,
             layouts,
             width,
+            splits: SplitCache::default(),
             nodes,
             moves_stopped: view
                 .cluster()?
@@ -423,6 +430,7 @@ impl PassContext {
             bytes_per_s: 1,
             concurrency: 1,
             width: ClusterWidth::default(),
+            splits: SplitCache::default(),
         }
     }
 }

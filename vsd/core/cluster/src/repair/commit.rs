@@ -17,7 +17,7 @@ use super::{
     asset_placement::{AssetPlacement, load_part, part_ids},
     cluster_state::{ChunkReport, PassContext, cluster_fingerprint, disk_reports_in},
     executor::Repairer,
-    tallies::GroupSplit,
+    split_cache::GroupSplit,
     verify::{AssetVerification, VerificationCache, VerifyStep},
 };
 use crate::cluster::io::{MetaState, NodeHost, RepairEvent, Unavailable};

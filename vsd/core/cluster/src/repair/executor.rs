@@ -35,6 +35,7 @@ use vsd_core_state::meta::{
 
 use super::{
     cluster_state::{ClusterFingerprint, PassContext, cluster_fingerprint},
+    split_cache::SplitCache,
     status::{ActionTarget, OperatorAction, RepairStatus, WorkState, WriteThrottle},
     survey::Survey,
     task::{CopyTask, EarlyResults, TaskKind, TaskResult},
@@ -72,6 +73,7 @@ pub struct Repairer<S> {
     pub(crate) tier_throttle: WriteThrottle,
     /// Whether replicas are missing that can be written now: moves and migrations wait for them.
     pub(crate) has_urgent_repairs: AtomicBool,
+    splits: SplitCache,
 }
 
 impl<S> std::fmt::Debug for Repairer<S> {
@@ -99,6 +101,7 @@ impl<S: NodeHost> Repairer<S> {
             throttle: WriteThrottle::default(),
             tier_throttle: WriteThrottle::default(),
             has_urgent_repairs: AtomicBool::new(false),
+            splits: SplitCache::default(),
         }
     }
 
@@ -253,6 +256,7 @@ impl<S: NodeHost> Repairer<S> {
         if term.take().is_some() {
             self.host.report_full_nodes(FullNodeReport::default());
             *self.lock_status() = RepairStatus::default();
+            self.splits.clear();
         }
         self.has_urgent_repairs.store(false, Relaxed);
     }
@@ -311,6 +315,7 @@ impl<S: NodeHost> Repairer<S> {
 
         if pass == PassOutcome::Idle {
             term.on_idle();
+            self.splits.clear();
         }
         self.publish_progress(term, &context, &survey).await?;
         Ok(Some(pass))
@@ -401,7 +406,9 @@ impl<S: NodeHost> Repairer<S> {
         }
         let state = self.host.linearizable_state().await?;
         let context = PassContext::capture(&self.host, &state)?;
-        Ok(context.map(|context| (context, state)))
+        let Some(mut context) = context else { return Ok(None) };
+        context.splits = self.splits.clone();
+        Ok(Some((context, state)))
     }
 
     pub(super) async fn run_throttled(&self, task: &CopyTask, context: &PassContext) -> TaskResult {

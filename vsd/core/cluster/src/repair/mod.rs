@@ -28,6 +28,7 @@ pub mod priority;
 pub mod scheme_policy;
 mod shrink;
 mod shrink_queue;
+mod split_cache;
 #[cfg(test)]
 pub(crate) mod stage;
 pub(crate) mod status;

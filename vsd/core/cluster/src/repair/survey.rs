@@ -25,7 +25,8 @@ use super::{
     cluster_state::{ChunkReport, PassContext},
     plan::{GroupHealth, GroupPlacement, Recoverability, RepairPlan},
     priority::{TaskClass, TaskLimit, TaskPriority, keep_most_urgent},
-    tallies::GroupSplit,
+    split_cache::GroupSplit,
+    tallies::{TalliedAsset, tally_asset},
     task::{CopyTask, TaskKind},
     totals::Totals,
 };
@@ -196,7 +197,8 @@ impl Survey {
     ) -> Result<Self, TableError> {
         let mut survey = Self::default();
         for asset in assets {
-            survey.inspect(host, context, state, *asset).await?;
+            let tallied = tally_asset(host, context, state, *asset).await?;
+            survey.inspect(host, context, state, *asset, tallied).await?;
         }
         Ok(survey)
     }
@@ -213,19 +215,21 @@ impl Survey {
         self.made_at_ms = wall_ms;
     }
 
-    /// Adds the work that an asset needs. `None` if it is gone, or not live.
+    /// Adds the work that an asset needs, of which [`tally_asset`] has returned `tallied`. `None` if the
+    /// asset is gone, or not live.
     pub(super) async fn inspect<S: NodeHost>(
         &mut self,
         host: &S,
         context: &PassContext,
         state: &S::State,
         asset: AssetId,
+        tallied: Option<TalliedAsset>,
     ) -> Result<Option<AssetReport>, TableError> {
         let Some(asset) = state.view().asset(asset)? else { return Ok(None) };
         let Some(subject) = AssetPlacement::new(context, &state.view(), &asset)? else {
             return Ok(None);
         };
-        self.inspect_parts(host, context, state, &subject).await.map(Some)
+        self.inspect_parts(host, context, state, &subject, tallied).await.map(Some)
     }
 
     async fn inspect_parts<S: NodeHost>(
@@ -234,6 +238,7 @@ impl Survey {
         context: &PassContext,
         state: &S::State,
         subject: &AssetPlacement<'_>,
+        tallied: Option<TalliedAsset>,
     ) -> Result<AssetReport, TableError> {
         let asset = subject.asset;
         let to = subject.target_index(context);
@@ -249,9 +254,7 @@ impl Survey {
             tasks: Vec::new(),
         };
 
-        if let Some(split) = GroupSplit::of(host, context, state, subject, to)?
-            && let Some(report) = split.confirm(host, context, subject, to).await
-        {
+        if let Some(TalliedAsset { split, report }) = tallied {
             seen.add_unaffected(asset, &split);
             for ((track, _), part) in part_ids(asset).zip(&split.parts) {
                 let groups = PartGroups { subject, to, track, groups: &part.affected };

@@ -17,7 +17,7 @@ use std::{
     time::Duration,
 };
 
-use futures::channel::mpsc;
+use futures::{channel::mpsc, future::try_join_all};
 use vs_core::{
     hash::Hash,
     id::{AssetId, Epoch, NodeId},
@@ -30,6 +30,7 @@ use super::{
     margin::ClusterWidth,
     priority::{TaskClass, TaskLimit},
     survey::{AssetReport, Survey},
+    tallies::tally_asset,
     task::CopyTask,
     totals::Totals,
 };
@@ -38,6 +39,8 @@ use crate::cluster::{
     scan::{ChangeCursor, ScanPacer},
 };
 
+/// The nodes are asked about so many assets at a time, so that they answer while the leader reads manifests.
+const BATCH_ASSETS: usize = 8;
 /// The longest time between two surveys of all assets.
 const FULL_SURVEY_PAUSE_MAX: Duration = Duration::from_secs(12 * 3_600);
 /// The pause between full surveys while a node has damaged chunks, as a multiple of a survey's
@@ -171,15 +174,20 @@ impl SurveyCache {
         survey: &mut Survey,
     ) -> Result<(), TableError> {
         let mut pacer = ScanPacer::default();
-        for &asset in assets {
-            self.reports.remove(&asset);
-            self.with_tasks.remove(&asset);
-            if let Some(report) = survey.inspect(host, context, state, asset).await? {
-                self.revisit.extend(report.is_provisional.then_some(asset));
-                self.with_tasks.extend((!report.tasks.is_empty()).then_some(asset));
-                self.reports.insert(asset, report);
+        for batch in Vec::from_iter(assets.iter().copied()).chunks(BATCH_ASSETS) {
+            let tallying = batch.iter().map(|asset| tally_asset(host, context, state, *asset));
+            let tallied = try_join_all(Vec::from_iter(tallying)).await?;
+
+            for (&asset, tallied) in batch.iter().zip(tallied) {
+                self.reports.remove(&asset);
+                self.with_tasks.remove(&asset);
+                if let Some(report) = survey.inspect(host, context, state, asset, tallied).await? {
+                    self.revisit.extend(report.is_provisional.then_some(asset));
+                    self.with_tasks.extend((!report.tasks.is_empty()).then_some(asset));
+                    self.reports.insert(asset, report);
+                }
+                pacer.count_asset(host).await;
             }
-            pacer.count_asset(host).await;
         }
         Ok(())
     }

@@ -8,43 +8,48 @@
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
-
 use futures::future::join_all;
-use vs_core::{group::ChunkGroup, id::NodeId, layout::Layout};
-use vsd_core_engine::storage::ChunkTally;
+use vs_core::{
+    group::ChunkGroup,
+    hash::Hasher,
+    id::{AssetId, NodeId},
+    layout::Layout,
+};
 use vsd_core_state::meta::TableError;
 
 use super::{
     asset_placement::{AssetPlacement, load_part, part_ids},
     cluster_state::{ChunkReport, PassContext},
+    split_cache::{GroupSplit, PartSplit, SplitBasis},
 };
 use crate::cluster::io::{ChunkQuery, MetaState, NodeHost};
 
 /// Bounds the memory. With more affected groups, copying them takes far longer than any query.
 const AFFECTED_MAX: usize = 4_096;
 
-/// The groups of an asset: the sums of the unaffected ones, and the others themselves.
-#[derive(Debug, Default)]
-pub(super) struct GroupSplit {
-    /// In the order of [`part_ids`].
-    pub(super) parts: Vec<PartSplit>,
-    pub(super) unaffected_on: BTreeMap<NodeId, UnaffectedReplicas>,
+/// An asset whose unaffected groups are whole, with what the nodes have reported of the others.
+#[derive(Debug)]
+pub(super) struct TalliedAsset {
+    pub(super) split: GroupSplit,
+    pub(super) report: ChunkReport,
 }
 
-#[derive(Debug, Default)]
-pub(super) struct PartSplit {
-    pub(super) affected: Vec<ChunkGroup>,
-    pub(super) unaffected_data_chunks: u64,
-    /// How many losses of nodes the worst unaffected group survives.
-    pub(super) survivable_losses: Option<usize>,
-}
+/// Asks the nodes about an asset. `None` if it is not live, or if they have to be asked for each chunk.
+pub(super) async fn tally_asset<S: NodeHost>(
+    host: &S,
+    context: &PassContext,
+    state: &S::State,
+    asset: AssetId,
+) -> Result<Option<TalliedAsset>, TableError> {
+    let Some(asset) = state.view().asset(asset)? else { return Ok(None) };
+    let Some(subject) = AssetPlacement::new(context, &state.view(), &asset)? else {
+        return Ok(None);
+    };
 
-/// The unaffected replicas of one node.
-#[derive(Debug, Default)]
-pub(super) struct UnaffectedReplicas {
-    tally: ChunkTally,
-    pub(super) bytes: u64,
+    let to = subject.target_index(context);
+    let Some(split) = GroupSplit::of(host, context, state, &subject, to)? else { return Ok(None) };
+    let report = split.confirm(host, context, &subject, to).await;
+    Ok(report.map(|report| TalliedAsset { split, report }))
 }
 
 impl GroupSplit {
@@ -66,32 +71,62 @@ impl GroupSplit {
         let mut newer = vec![&layouts[to], &layouts[layouts.len() - 1]];
         newer.retain(|layout| layout.epoch != placed.epoch);
         newer.dedup_by_key(|layout| layout.epoch);
+        let is_up = |node: NodeId| context.node_state(node).is_up();
+        let is_unaffected = |group: &ChunkGroup| {
+            newer.iter().all(|layout| nodes_of(group, layout).eq(nodes_of(group, placed)))
+                && nodes_of(group, placed).all(is_up)
+                && !subject.misplaced.concern(group)
+        };
 
+        let basis = basis_of(subject, &newer);
+        let cached = context.splits.take(asset.id, &basis);
         let mut split = Self::default();
-        let mut affected = 0;
-        for name in part_ids(asset) {
-            let Some(part) = load_part(host, state, asset, name)? else { return Ok(None) };
-            let mut of_part = PartSplit::default();
-            for group in part.groups(asset.id, asset.scheme) {
-                let is_unaffected = newer
-                    .iter()
-                    .all(|layout| nodes_of(&group, layout).eq(nodes_of(&group, placed)))
-                    && nodes_of(&group, placed).all(|node| context.node_state(node).is_up())
-                    && !subject.misplaced.concern(&group);
-                if is_unaffected {
-                    split.add_unaffected(&mut of_part, &group, placed);
-                } else {
-                    of_part.affected.push(group);
+        match cached.filter(|cached| cached.unaffected_on.keys().copied().all(is_up)) {
+            Some(cached) => {
+                split.unaffected_on = cached.unaffected_on;
+                for mut part in cached.parts {
+                    let groups = std::mem::take(&mut part.affected);
+                    split.add_part(part, groups, placed, is_unaffected);
                 }
             }
-
-            affected += of_part.affected.len();
-            if affected > AFFECTED_MAX {
-                return Ok(None);
+            None => {
+                for name in part_ids(asset) {
+                    let Some(part) = load_part(host, state, asset, name)? else { return Ok(None) };
+                    let groups = part.groups(asset.id, asset.scheme);
+                    split.add_part(PartSplit::default(), groups, placed, is_unaffected);
+                    if split.affected_count() > AFFECTED_MAX {
+                        return Ok(None);
+                    }
+                }
             }
-            split.parts.push(of_part);
         }
-        Ok(Some(split).filter(|split| !split.unaffected_on.is_empty()))
+
+        if split.unaffected_on.is_empty() {
+            return Ok(None);
+        }
+        // An asset without work is not inspected again soon.
+        if split.affected_count() > 0 || !newer.is_empty() {
+            context.splits.insert(asset.id, basis, &split);
+        }
+        Ok(Some(split))
+    }
+
+    /// Sorts further groups into a part, and appends it.
+    fn add_part(
+        &mut self,
+        mut part: PartSplit,
+        groups: impl IntoIterator<Item = ChunkGroup>,
+        placed: &Layout,
+        is_unaffected: impl Fn(&ChunkGroup) -> bool,
+    ) {
+        for group in groups {
+            if is_unaffected(&group) {
+                self.add_unaffected(&mut part, &group, placed);
+            } else {
+                part.affected.push(group);
+            }
+        }
+        self.parts.push(part);
     }
 
     /// Returns what the nodes report of the affected groups, if their tallies show that they hold all unaffected ones.
@@ -142,6 +177,22 @@ impl GroupSplit {
         part.survivable_losses =
             Some(part.survivable_losses.map_or(losses, |worst| worst.min(losses)));
         part.unaffected_data_chunks += group.data_count as u64;
+    }
+}
+
+/// `newer` are the layouts that are compared with the one that places the asset.
+fn basis_of(subject: &AssetPlacement<'_>, newer: &[&Layout]) -> SplitBasis {
+    let asset = subject.asset;
+    let mut parts = Hasher::default();
+    for part in asset.tracks.iter().flat_map(|track| &track.parts) {
+        parts.update(&part.hash.0);
+    }
+
+    SplitBasis {
+        parts: parts.finish(),
+        scheme: asset.scheme,
+        epochs: newer.iter().map(|layout| layout.epoch).chain([asset.placement_epoch]).collect(),
+        misplaced: subject.misplaced.chunks().collect(),
     }
 }
 
