@@ -45,6 +45,8 @@ pub enum Feature {
     LongTicks,
     /// Views and the time watched are counted for each day.
     DailyViews,
+    /// A node that proposes a batch of its own gets the responses to all its commands.
+    BatchResponses,
     /// Kinds of videos, the details of media centres, and artwork.
     Kinds,
     /// Channels, times and breaks of streams, the sites that may frame a link, and replaced content.
@@ -132,7 +134,7 @@ impl Feature {
             Self::Recovery => 15,
             Self::Groups => 16,
             Self::EditBasis => 17,
-            Self::LongTicks | Self::DailyViews => 18,
+            Self::LongTicks | Self::DailyViews | Self::BatchResponses => 18,
             Self::Kinds => 19,
             Self::Channels => 20,
             Self::Playlists => 21,

@@ -52,6 +52,10 @@ pub const DISK_FULL_PERCENT: u8 = 95;
 pub const PAGE_ITEMS_MAX: u32 = 1_000;
 /// Most bytes of an upload in one message.
 pub const APPEND_BYTES_MAX: usize = 1 << 20;
+/// A shorter file has arrived before much of it could be processed, and so gets no head start.
+pub const HEAD_START_BYTES_MIN: u64 = 64 << 20;
+/// Most bytes of a file's end that are sent before the rest. The index of an MP4 has about 3 MB an hour.
+pub const TAIL_BYTES_MAX: usize = 16 << 20;
 /// Default port of `vsd`.
 pub const DEFAULT_PORT: u16 = 7400;
 /// Metadata commands of this and later versions wait until the cluster has their version, so that

@@ -31,6 +31,7 @@ fn generated_code_is_current() {
     let fresh = tempfile::tempdir().expect("a scratch folder");
     tonic_prost_build::configure()
         .bytes(".vs.v1.AppendRequest.data")
+        .bytes(".vs.v1.AppendRequest.tail")
         .bytes(".vs.v1.Kept.kept")
         .bytes(".vs.v1.SnapshotBytes.data")
         .boxed(".vs.v1.Video.best_moment")

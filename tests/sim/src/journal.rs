@@ -9,12 +9,13 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{ClusterId, NodeId},
 };
+use vsd_core_cluster::cluster::MetaState;
 use vsd_core_cluster::journal::{
     format::{JournalEntry, JournalOwner, NodeContext, Row},
     position::LogPosition,
     reader::{JournalFile, ScanDepth, list_generations},
     replay::{Replay, ReplayTarget},
-    urgency::is_urgent,
+    urgency::is_urgent_in,
     writer::{JournalSource, JournalWriter},
 };
 use vsd_core_engine::{storage::cipher::KeyRing, testing::disk::SimDisk};
@@ -49,7 +50,8 @@ impl Journal {
     pub(crate) fn flush_urgent(&mut self, replica: &Replica, log: &Log) -> Result<(), Failure> {
         let mut waiting =
             (self.durable + 1..=replica.applied()).filter_map(|index| log.entry(index));
-        if waiting.any(|entry| is_urgent(&entry.command)) {
+        let state = replica.snapshot();
+        if waiting.any(|entry| is_urgent_in(&state.view(), &entry.command)) {
             self.flush(replica, log)
         } else {
             Ok(())

@@ -272,25 +272,40 @@ impl World {
         self.trace.say(|| {
             format!("log {} {} -> {}", index, summary(&entry), response_summary(&response))
         });
+        self.check_committed(&entry, &response);
+        response
+    }
+
+    /// Tells the faults and the invariants of an entry, or of each command of a batch.
+    fn check_committed(self: &Arc<Self>, entry: &CommandEntry, response: &Response) {
+        if let (Command::Batch { entries }, Response::Batch(responses)) = (&entry.command, response)
+        {
+            for (entry, response) in entries.iter().zip(responses) {
+                self.check_committed(entry, response);
+            }
+            return;
+        }
+
         if response.clone().into_result().is_ok()
             && let Some(moment) = moment(&entry.command)
         {
             self.on_moment(moment, self.affected_machine(&entry.command));
         }
         if let Response::Ticked { now_ms } = response {
-            time1::ticked(self, now_ms);
+            time1::ticked(self, *now_ms);
         }
         if invariant::matters(&entry.command) {
-            invariant::committed(self, &self.log.truth(), &entry, &response);
+            invariant::committed(self, &self.log.truth(), entry, response);
         }
-        response
     }
 
     /// The machine that a command is about.
     fn affected_machine(&self, command: &Command) -> Option<usize> {
         let node = match command {
             Command::UploadTakeOver { node, .. } => *node,
-            Command::OriginalStored { upload, .. } | Command::Commit { upload, .. } => {
+            Command::UploadReceived { upload, .. }
+            | Command::OriginalStored { upload, .. }
+            | Command::Commit { upload, .. } => {
                 self.log.truth().snapshot().view().upload(*upload).ok().flatten()?.node
             }
             _ => self.log.leader()?.0,
@@ -386,7 +401,9 @@ impl World {
 
 fn moment(command: &Command) -> Option<Moment> {
     match command {
-        Command::UploadTakeOver { .. } => Some(Moment::UploadTaken),
+        Command::UploadReceived { .. } | Command::UploadTakeOver { .. } => {
+            Some(Moment::UploadTaken)
+        }
         Command::OriginalStored { .. } => Some(Moment::OriginalStored),
         Command::PartPut { .. } => Some(Moment::PartPut),
         Command::Commit { .. } => Some(Moment::Committed),

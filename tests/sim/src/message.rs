@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use futures::channel::mpsc;
 use vs_core::{
     error::Failure,
     hash::ChunkHash,
@@ -11,7 +12,9 @@ use vs_core::{
     manifest::ManifestHead,
     state::ReplicaState,
 };
-use vsd_core_cluster::cluster::{ClusterNode, ClusterView, Unavailable};
+use vsd_core_cluster::cluster::{
+    ClusterNode, ClusterView, PutOptions, Unavailable, chain::ChainAnswer,
+};
 use vsd_core_engine::storage::ChunkTally;
 use vsd_core_media::upload::state::UploadState;
 use vsd_core_state::meta::{
@@ -41,7 +44,14 @@ pub enum Request {
         asset: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        terms: vsd_core_cluster::cluster::PutOptions,
+        terms: PutOptions,
+    },
+    /// A PUT that is to be passed on to the `next` nodes. Its answers come back one by one.
+    Chain {
+        to: NodeId,
+        next: Vec<NodeId>,
+        sent: SentChunk,
+        answers: AnswerPath,
     },
     Get {
         to: NodeId,
@@ -102,6 +112,8 @@ pub enum Reply {
     Proposed(Result<Response, NotProposed>),
     Index(Option<u64>),
     Put(Result<(), Refused>),
+    /// All answers of a chain are sent.
+    ChainEnded,
     Got(Result<Bytes, Refused>),
     Held(Vec<ReplicaState>),
     /// The request reached a different node than the sender expected.
@@ -114,6 +126,22 @@ pub enum Reply {
     VideoInfo(Result<Option<Box<VideoInfo>>, Unavailable>),
     Part(Option<Vec<u8>>),
     Tally(Option<ChunkTally>),
+}
+
+/// A chunk on its way through a chain.
+#[derive(Clone, Debug)]
+pub struct SentChunk {
+    pub asset: AssetId,
+    pub chunk: ChunkHash,
+    pub bytes: Bytes,
+    pub terms: PutOptions,
+}
+
+/// The open response of a chain, and the machine that reads it.
+#[derive(Clone, Debug)]
+pub struct AnswerPath {
+    pub reader: usize,
+    pub sender: mpsc::UnboundedSender<ChainAnswer>,
 }
 
 /// What a node answers to a client that watches an upload.

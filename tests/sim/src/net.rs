@@ -186,7 +186,7 @@ impl Net {
     }
 
     /// The delay of each copy of a message that is sent now.
-    fn copies(&self, from: Endpoint, to: Endpoint) -> Vec<Duration> {
+    pub(crate) fn copies(&self, from: Endpoint, to: Endpoint) -> Vec<Duration> {
         let mut state = lock(&self.0);
         let is_cut = state.is_cut(from, to);
         let State { net_conditions, rng, slow, .. } = &mut *state;

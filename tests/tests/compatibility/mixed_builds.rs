@@ -186,6 +186,25 @@ fn the_previous_clients_play_and_download_a_video_in_a_tier() {
     }
 }
 
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn a_node_that_knows_no_chains_gets_its_replicas_all_the_same() {
+    let old = programs_named_by("VS_VERSION_24_PROGRAMS").join("vsd");
+    let mut cluster = Cluster::start_timed_with(3, Timing::StandardElections, &[], |_, node| {
+        node.set_program(old.clone())
+    });
+    [0, 1].into_iter().for_each(|at| switch(&mut cluster, at, &program::path("vsd")));
+    cluster.tools(0).vsctl(&["repair", "pause"]).ok();
+
+    // The old node is the first of some chains, and the last of others.
+    let video = Video::store(cluster.tools(0), &Clip::Heavy.path(), &[]);
+
+    let chunk_bytes = |at: usize| cluster.node(at).metrics()["vsd_chunk_bytes"];
+    assert_eq!([chunk_bytes(1), chunk_bytes(2)], [chunk_bytes(0); 2]);
+    cluster.kill(0);
+    video.assert_downloads(cluster.tools(2), &[]);
+}
+
 /// The `vsd` of the release before this one.
 fn previous_vsd() -> PathBuf {
     programs_named_by("VS_PREVIOUS_PROGRAMS").join("vsd")
@@ -389,6 +408,12 @@ fn version_14_shares_a_cluster_and_can_come_back_until_the_upgrade_is_finished()
     // All that a new leader writes, the old nodes must read, and compute the same state from.
     switch(&mut cluster, 0, &new);
     await_versions(cluster.tools(0), 14, &[NEWEST, 14, 14]);
+
+    // A leader of this version would answer only the first command of a batch.
+    poll_slowly("n2 to lead", || (vsctl(tools, "cluster transfer n2").code == 0).then_some(()));
+    let sent_to_follower = numbered(Clip::Short, 2, &cluster.work_dir());
+    Video::store(cluster.tools(0), &sent_to_follower, &[]).assert_downloads(tools, &[]);
+
     poll_slowly("n1 to lead", || (vsctl(tools, "cluster transfer n1").code == 0).then_some(()));
     s3.add_tier(tools);
     move_to(tools, &video, "cold");

@@ -103,7 +103,7 @@ fn refusal_of_other_bytes(library: &Library, tools: &Tools, video: &str) -> Stri
         upload: id(),
         offset: 0,
         data: b"x".as_slice().into(),
-        in_advance: false,
+        ..Default::default()
     };
     let finish = v1::FinishRequest { upload: id(), size: 1, ..Default::default() };
 

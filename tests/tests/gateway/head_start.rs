@@ -6,7 +6,7 @@ use vs_tests::{
     Node,
     media::{Clip, ffmpeg::ffmpeg, repeated_numbered},
     sha256,
-    storage::is_derived,
+    storage::{await_disk_report, is_derived},
     wait::wait_for,
 };
 
@@ -35,5 +35,22 @@ fn chunks_are_stored_before_the_last_byte_and_the_upload_goes_on_with_them() {
     assert_eq!(node.metrics()["vsd_upload_head_starts_total"], 1.0);
     assert!(is_derived(&tools.show("Lecture")));
     assert_eq!(tools.download("Lecture", &node.work_dir().join("copy")), sha256(&matroska));
+    node.await_clean();
+}
+
+#[test]
+fn an_mp4_with_its_index_at_the_end_gets_a_head_start_from_vsctl() {
+    let node = Node::start(&["node.roles=metadata,storage,uploader,gateway"]);
+    let tools = node.tools();
+    let source = repeated_numbered(Clip::Heavy, 75 << 20, 2, &node.work_dir());
+
+    // Unless it is told otherwise, ffmpeg writes the index last, as a phone does.
+    let mp4 = source.with_file_name("Phone.mp4");
+    ffmpeg(&["-i", &source.display().to_string(), "-c", "copy", &mp4.display().to_string()]);
+    await_disk_report(&node);
+    let video = tools.upload(&mp4, &[]);
+
+    assert_eq!(node.metrics()["vsd_upload_head_starts_total"], 1.0);
+    assert_eq!(tools.download(&video.id, &node.work_dir().join("copy")), sha256(&mp4));
     node.await_clean();
 }

@@ -1,24 +1,13 @@
 //! The next file of a batch is sent while the one before it is processed.
 
 use vs_tests::{
-    Node, ask,
+    Node,
     media::{Clip, held::HeldFfmpeg, numbered},
     program::start,
     sha256,
-    wait::{TIMEOUT, wait_for},
+    storage::await_disk_report,
+    wait::wait_for,
 };
-use vs_wire::v1;
-
-/// The first report of a node's disks counts as a change of them, which voids any head start from before it.
-fn await_disk_report(node: &Node) {
-    wait_for("the node to report its disks", || {
-        let state = ask(node.tools(), TIMEOUT, async |client| {
-            let mut states = client.cluster().watch(v1::ClusterWatchRequest {}).await?.into_inner();
-            states.message().await.map(tonic::Response::new)
-        })??;
-        (state.nodes.first()?.dirs_changed != 0).then_some(())
-    });
-}
 
 #[test]
 fn a_file_that_was_sent_early_is_left_out_if_the_one_before_it_fails() {

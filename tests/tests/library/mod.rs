@@ -2,6 +2,7 @@
 
 mod batches;
 mod clips;
+mod downloads;
 mod errors;
 mod everyday_use;
 mod home_videos;

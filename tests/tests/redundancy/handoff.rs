@@ -173,6 +173,8 @@ fn an_upload_sends_each_replica_once_and_needs_two_of_three_nodes() {
         "{} chunks",
         complete.chunks
     );
+    let relayed = sum_metric(&cluster, &all, "vsd_upload_relayed_total");
+    assert_eq!(relayed, expected / 3.0, "the uploader sends each chunk to one node only");
     await_healthy(&tools, &[&complete]);
 
     let leader = cluster.await_leader();

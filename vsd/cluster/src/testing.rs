@@ -28,7 +28,7 @@ use vsd_store::storage::{
     store::ChunkStore,
 };
 
-use crate::host::{buckets::Buckets, io::DaemonHost};
+use crate::host::{buckets::Buckets, chunks::ChunkSender, io::DaemonHost};
 
 /// A cluster of one node: its metadata, and a chunk directory that it serves on a free port. It
 /// runs no repair and no other work in the background, so a test sees only what it does itself.
@@ -55,13 +55,14 @@ impl TempNode {
         config.node.listen = addr;
 
         let store = Arc::new(open_store(&config));
-        let router = http::router(store.clone(), meta.node(), Arc::new(NothingDerived));
+        let chunks = ChunkClient::new(meta.connector());
+        let peers = Arc::new(ChunkSender::new(chunks.clone(), meta.clone(), store.clone()));
+        let router = http::router(store.clone(), meta.node(), Arc::new(NothingDerived), peers);
         let server = tokio::spawn(async move {
             axum::serve(listener, router).await.expect("the port is served");
         });
 
         let buckets = Arc::new(Buckets::new(meta.clone()));
-        let chunks = ChunkClient::new(meta.connector());
         let host = Arc::new(DaemonHost::new(meta.clone(), store.clone(), buckets, chunks));
         Self { host, store, config, _server: AbortOnDropHandle::new(server), meta }
     }

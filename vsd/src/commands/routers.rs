@@ -80,7 +80,8 @@ pub(super) fn routers(
         apps: apps.clone(),
     };
     let rebuilder = Arc::new(node.admin.unstored_chunks.clone());
-    let mut http = http::router(node.store.clone(), node.id, rebuilder)
+    let peers = Arc::new(node.uploader.host().sender().clone());
+    let mut http = http::router(node.store.clone(), node.id, rebuilder, peers)
         .merge(probes::router(probes_of(node, scrape)));
     if let Some(gateway) = &gateway {
         http = http.merge(routes::router(gateway.clone()));

@@ -1,14 +1,15 @@
 //! Chunk transfers over HTTP/1.1, with connections kept open.
 
 use std::{
+    io,
     net::{IpAddr, Ipv4Addr, Ipv6Addr},
     time::{Duration, Instant},
 };
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use http_body_util::{BodyExt, Either, Empty, Full};
-use hyper::{Method, Request, Response, StatusCode, body::Incoming};
+use http_body_util::{BodyExt, Empty, Full, combinators::UnsyncBoxBody};
+use hyper::{Method, Request, Response, StatusCode, body::Incoming, http::request::Builder};
 use hyper_util::{
     client::legacy::{Client as HttpClient, connect::HttpConnector},
     rt::{TokioExecutor, TokioTimer},
@@ -24,6 +25,7 @@ use vs_core::{
 };
 
 use super::{
+    chain::{CHAIN_HEADER, format_chain},
     connection::{Dialer, root_cause},
     connector::Connector,
 };
@@ -53,6 +55,8 @@ pub const FREES_SPACE_HEADER: &str = "vs-frees-space";
 /// The CRC-32C of a chunk that the sender has just named, in decimal. The node checks that in place
 /// of the SHA-256.
 pub const CRC_HEADER: &str = "vs-crc32c";
+/// The node that readers ask first. Any other one may keep the chunk out of its page cache.
+pub const CACHED_ON_HEADER: &str = "vs-cached-on";
 /// In a GET: the sender asks again if the disk is spinning up. In a refusal: it is.
 pub const SPIN_UP_HEADER: &str = "vs-spin-up";
 /// In a GET: the sender knows every erasure scheme, so a node that does not have the chunk says so. For any other
@@ -66,7 +70,7 @@ const SPIN_UP_PAUSE: Duration = Duration::from_millis(250);
 /// several that arrive together are then hashed beside each other and beside the transfers.
 const INLINE_HASH_BYTES_MAX: usize = 64 << 10;
 
-type Body = Either<Full<Bytes>, Empty<Bytes>>;
+pub(super) type Body = UnsyncBoxBody<Bytes, io::Error>;
 type OnProgress<'a> = Box<dyn FnMut(usize, Duration) + Send + 'a>;
 
 /// Why a transfer failed, by what the caller does next.
@@ -97,14 +101,40 @@ pub struct PutHeaders {
     pub frees_space: bool,
     /// See [`CRC_HEADER`].
     pub crc: Option<Crc>,
+    /// See [`CACHED_ON_HEADER`].
+    pub cached_on: Option<NodeId>,
+}
+
+impl PutHeaders {
+    /// The headers of an ordinary chunk.
+    #[must_use]
+    pub fn new(node: NodeId, index: u64) -> Self {
+        Self { node, index, frees_space: false, crc: None, cached_on: None }
+    }
+
+    fn add_to(self, mut request: Builder) -> Builder {
+        request = request.header(NODE_HEADER, self.node.0).header(INDEX_HEADER, self.index);
+        if self.frees_space {
+            request = request.header(FREES_SPACE_HEADER, 1);
+        }
+        if let Some(Crc(crc)) = self.crc {
+            request = request.header(CRC_HEADER, crc);
+        }
+        if let Some(node) = self.cached_on {
+            request = request.header(CACHED_ON_HEADER, node.0);
+        }
+        request
+    }
 }
 
 /// What a request has beside the headers that all have.
 #[derive(Debug, Clone, Copy)]
-enum ExtraHeaders {
+pub(super) enum ExtraHeaders<'a> {
     None,
     Get,
     Put(PutHeaders),
+    /// A PUT, and the nodes that it is to be passed on to.
+    Chain(PutHeaders, &'a [NodeId]),
 }
 
 /// How a PUT ended. Both mean that the chunk is durable there.
@@ -119,8 +149,9 @@ pub enum PutStatus {
 pub enum ChunkCheck {
     /// The client, by the SHA-256 of each chunk.
     EachChunk,
-    /// The caller, who uses no byte until the SHA-256 of the whole track has matched.
-    WholeTrack,
+    /// The caller, who uses no byte until it has matched a SHA-256: that of the whole track, or that
+    /// of a chunk of the derived original.
+    ByCaller,
 }
 
 /// Gets and puts chunks; cheap to clone, connections are shared.
@@ -228,7 +259,7 @@ impl ChunkClient {
                 Err(error) => return Err(unavailable(addr, error.to_string())),
             };
 
-            if self.check == ChunkCheck::WholeTrack || hash_of(bytes.clone()).await == hash {
+            if self.check == ChunkCheck::ByCaller || hash_of(bytes.clone()).await == hash {
                 Ok(bytes)
             } else {
                 Err(ChunkError::Corrupt { addr: addr.to_owned(), hash })
@@ -271,7 +302,7 @@ impl ChunkClient {
         deadline: Duration,
     ) -> BoxFuture<'a, Result<PutStatus, ChunkError>> {
         Box::pin(async move {
-            let body = Either::Left(Full::new(bytes));
+            let body = whole_body(bytes);
             let response = self
                 .send(
                     addr,
@@ -288,12 +319,7 @@ impl ChunkClient {
             // the outcome, so an error here does not matter.
             let _ = timeout(deadline, response.into_body().collect()).await;
 
-            match status {
-                StatusCode::CREATED => Ok(PutStatus::Created),
-                StatusCode::OK => Ok(PutStatus::AlreadyDurable),
-                StatusCode::INSUFFICIENT_STORAGE => Err(ChunkError::Full { addr: addr.to_owned() }),
-                status => Err(unavailable(addr, format!("returned {status}"))),
-            }
+            put_status(addr, status)
         })
     }
 
@@ -338,12 +364,12 @@ impl ChunkClient {
         })
     }
 
-    async fn send(
+    pub(super) async fn send(
         &self,
         addr: &str,
         method: Method,
         path: &str,
-        headers: ExtraHeaders,
+        headers: ExtraHeaders<'_>,
         body: Body,
         deadline: Duration,
     ) -> Result<Response<Incoming>, ChunkError> {
@@ -354,18 +380,14 @@ impl ChunkClient {
         if let Some(token) = tls.and_then(|tls| tls.authorization.clone()) {
             request = request.header(hyper::header::AUTHORIZATION, token);
         }
-        if let ExtraHeaders::Get = headers {
-            request = request.header(SPIN_UP_HEADER, 1).header(ALL_STRIPES_HEADER, 1);
-        }
-        if let ExtraHeaders::Put(PutHeaders { node, index, frees_space, crc }) = headers {
-            request = request.header(NODE_HEADER, node.0).header(INDEX_HEADER, index);
-            if frees_space {
-                request = request.header(FREES_SPACE_HEADER, 1);
+        request = match headers {
+            ExtraHeaders::None => request,
+            ExtraHeaders::Get => request.header(SPIN_UP_HEADER, 1).header(ALL_STRIPES_HEADER, 1),
+            ExtraHeaders::Put(put) => put.add_to(request),
+            ExtraHeaders::Chain(put, next) => {
+                put.add_to(request).header(CHAIN_HEADER, format_chain(next))
             }
-            if let Some(Crc(crc)) = crc {
-                request = request.header(CRC_HEADER, crc);
-            }
-        }
+        };
         let mut request =
             request.body(body).map_err(|error| unavailable(addr, error.to_string()))?;
         add_traceparent(request.headers_mut());
@@ -436,10 +458,24 @@ async fn hash_of(bytes: Bytes) -> Hash {
 }
 
 fn no_body() -> Body {
-    Either::Right(Empty::new())
+    Empty::new().map_err(io::Error::other).boxed_unsync()
 }
 
-fn chunk_path(asset: AssetId, hash: ChunkHash) -> String {
+pub(super) fn whole_body(bytes: Bytes) -> Body {
+    Full::new(bytes).map_err(io::Error::other).boxed_unsync()
+}
+
+/// What the status of a PUT means.
+pub(super) fn put_status(addr: &str, status: StatusCode) -> Result<PutStatus, ChunkError> {
+    match status {
+        StatusCode::CREATED => Ok(PutStatus::Created),
+        StatusCode::OK => Ok(PutStatus::AlreadyDurable),
+        StatusCode::INSUFFICIENT_STORAGE => Err(ChunkError::Full { addr: addr.to_owned() }),
+        status => Err(unavailable(addr, format!("returned {status}"))),
+    }
+}
+
+pub(super) fn chunk_path(asset: AssetId, hash: ChunkHash) -> String {
     format!("/chunk/{}/{hash}", asset.0)
 }
 

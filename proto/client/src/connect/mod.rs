@@ -1,5 +1,6 @@
 //! Connections to nodes: channels, failover, retries, client sessions, chunk PUT and GET.
 
+pub mod chain;
 pub mod channel;
 pub mod chunk;
 pub mod connection;

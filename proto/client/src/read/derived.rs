@@ -47,10 +47,10 @@ impl OriginalRebuilder {
     ) -> Result<Bytes, Failure> {
         let cache = match check {
             ChunkCheck::EachChunk => &self.hashed,
-            ChunkCheck::WholeTrack => &self.unhashed,
+            ChunkCheck::ByCaller => &self.unhashed,
         };
         let rebuilt = self.original.rebuild(&chunk, &Cached { cache, stored }).await?;
-        if check == ChunkCheck::WholeTrack {
+        if check == ChunkCheck::ByCaller {
             return Ok(rebuilt.0);
         }
 

@@ -97,22 +97,34 @@ impl RebuildInputs {
         chunk_bytes: u32,
         stored: &impl StoredChunks,
     ) -> Result<Rebuilt, Failure> {
+        self.rebuild_by(&self.read_recipe(recipe, stored).await?, chunk_bytes, stored).await
+    }
+
+    /// Rebuilds a chunk of this length by a recipe that is in memory.
+    ///
+    /// # Errors
+    /// As for [`Self::rebuild`].
+    pub async fn rebuild_by(
+        &self,
+        recipe: &[u8],
+        chunk_bytes: u32,
+        stored: &impl StoredChunks,
+    ) -> Result<Rebuilt, Failure> {
         Ok(Rebuilt(self.assemble(recipe, chunk_bytes, stored, |_| false).await?.bytes))
     }
 
     /// Follows a recipe. A source chunk whose failure `is_gap` accepts leaves zeros.
     async fn assemble(
         &self,
-        recipe: Range<u64>,
+        encoded: &[u8],
         chunk_bytes: u32,
         stored: &impl StoredChunks,
         is_gap: fn(&Failure) -> bool,
     ) -> Result<SalvagedChunk, Failure> {
-        let encoded = self.read_recipe(recipe, stored).await?;
         let source_bytes: Vec<_> = self.sources.iter().map(ChunkList::bytes).collect();
         let mut buffer = transfer_buffer(chunk_bytes as usize);
         let frame = buffer.as_mut();
-        let copies = recipe::decode_into(&encoded, frame, &source_bytes)
+        let copies = recipe::decode_into(encoded, frame, &source_bytes)
             .map_err(|error| not_rebuilt(format!("its recipe is invalid: {error}")))?;
 
         // Each source chunk is read once, and dropped when its bytes are copied.
@@ -159,7 +171,11 @@ impl RebuildInputs {
         (CACHE_BYTES_MIN + 2 * one_of_each).min(CACHE_BYTES_MAX)
     }
 
-    async fn read_recipe(
+    /// Reads a range of [`Self::rest`].
+    ///
+    /// # Errors
+    /// When a stored chunk cannot be read; `Integrity` when the track is shorter.
+    pub async fn read_recipe(
         &self,
         range: Range<u64>,
         stored: &impl StoredChunks,
@@ -268,10 +284,8 @@ impl DerivedOriginal {
         is_gap: fn(&Failure) -> bool,
     ) -> Result<SalvagedChunk, Failure> {
         let recipe = self.recipes.get(&chunk.hash).ok_or_else(|| no_recipe(chunk))?;
-        let salvaged = self
-            .inputs
-            .assemble(recipe.in_rest.clone(), recipe.chunk_bytes, stored, is_gap)
-            .await?;
+        let encoded = self.inputs.read_recipe(recipe.in_rest.clone(), stored).await?;
+        let salvaged = self.inputs.assemble(&encoded, recipe.chunk_bytes, stored, is_gap).await?;
         if salvaged.gaps.is_empty() {
             Rebuilt(salvaged.bytes.clone()).verify(chunk)?;
         }

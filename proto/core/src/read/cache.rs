@@ -51,6 +51,11 @@ impl<K: Copy + Ord> ChunkCache<K> {
         lock(&self.contents).bytes
     }
 
+    /// Whether a chunk of this length fits without displacing another.
+    pub fn has_room_for(&self, bytes: u32) -> bool {
+        self.bytes() + u64::from(bytes) <= self.bytes_max
+    }
+
     /// Whether it holds this chunk or is loading it.
     pub fn contains(&self, key: &K) -> bool {
         lock(&self.contents).entries.contains_key(key)

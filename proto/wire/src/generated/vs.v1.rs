@@ -301,6 +301,10 @@ pub struct AppendRequest {
     /// On the first message: `Finish` waits for earlier files, so the node makes the tracks once it has all bytes.
     #[prost(bool, tag = "4")]
     pub in_advance: bool,
+    /// The next part of the file's last bytes, if those hold its index. They come before all data, in messages without data, and
+    /// are at most 16 MiB together. They are sent again in their place, and let the node make the tracks while the file arrives.
+    #[prost(bytes = "bytes", tag = "5")]
+    pub tail: ::prost::bytes::Bytes,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AppendResponse {

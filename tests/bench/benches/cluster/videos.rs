@@ -268,7 +268,7 @@ impl<'a> Upload<'a> {
     /// Stores one chunk, and lists it in every track, so that nothing needs repair.
     pub(crate) async fn finish_with_subtitles(&self, webvtt: Bytes) -> BenchResult<VideoId> {
         let VideoLibrary { chunks, addr, leader, .. } = self.library;
-        let headers = PutHeaders { node: *leader, index: 0, frees_space: false, crc: None };
+        let headers = PutHeaders::new(*leader, 0);
         let hash = Hash::of(&webvtt);
         chunks
             .put(&addr.to_string(), headers, self.asset, hash, webvtt.clone(), TIME_LIMIT)

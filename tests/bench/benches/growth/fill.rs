@@ -204,7 +204,7 @@ impl Filler<'_> {
 
         let hash = Hash::of(&content);
         for node in self.layout.nodes_for(&hash, COPIES.into()) {
-            let headers = PutHeaders { node, index: 0, frees_space: false, crc: None };
+            let headers = PutHeaders::new(node, 0);
             let addr = &self.addrs[&node];
             self.chunks.put(addr, headers, opened.asset, hash, content.clone(), TIME_LIMIT).await?;
         }

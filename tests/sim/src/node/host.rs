@@ -14,7 +14,7 @@ use vs_core::{
 use vsd_core_cluster::{
     cluster::{
         ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, PutOptions,
-        RepairEvent, Unavailable, io::OpenTier,
+        RepairEvent, Unavailable, chain::ChainAnswers, io::OpenTier,
     },
     tier::{
         client::{SHORT_RETRY_TIMEOUT, TierClient},
@@ -35,7 +35,7 @@ use crate::{
     bucket::TIER,
     invariant::int1,
     kernel::Kernel,
-    message::{NotProposed, Refused, Reply, Request},
+    message::{NotProposed, Refused, Reply, Request, SentChunk},
     net::Endpoint,
     replica::Snapshot,
 };
@@ -352,6 +352,21 @@ impl NodeHost for Node {
             Ok(_) => Err(silent("refused it")),
             Err(_) => Err(silent("does not answer")),
         }
+    }
+
+    fn put_chain(
+        &self,
+        chain: Vec<NodeId>,
+        asset: AssetId,
+        chunk: ChunkHash,
+        bytes: Bytes,
+        terms: PutOptions,
+        within: Duration,
+    ) -> ChainAnswers<'_> {
+        if let Ok(Some(current)) = self.layouts.current(&self.snapshot().view()) {
+            self.world.oracle.writing(asset, chunk, current.width());
+        }
+        self.send_chain(chain, SentChunk { asset, chunk, bytes, terms }, within)
     }
 
     async fn read_own_copy(&self, asset: AssetId, chunk: ChunkHash) -> Option<Bytes> {

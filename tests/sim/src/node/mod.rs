@@ -2,6 +2,7 @@
 //! disks, and makes no decisions of its own.
 
 pub(crate) mod boot;
+mod chain;
 mod copies;
 mod gc;
 pub(crate) mod host;
@@ -97,6 +98,8 @@ pub struct Node {
     finishing: Mutex<BTreeSet<UploadId>>,
     /// What this node is doing with them.
     upload_stages: Mutex<BTreeMap<UploadId, ProcessingStage>>,
+    /// The uploads that this process has found still receiving, and has not begun to process.
+    unused_ballots: Mutex<BTreeSet<UploadId>>,
     head_starts: Mutex<BTreeMap<UploadId, oneshot::Receiver<HeadStart>>>,
     left: Mutex<DeclinedUploads>,
     journal: Mutex<Journal>,
@@ -138,6 +141,7 @@ impl Node {
             store: OnceLock::new(),
             finishing: Mutex::default(),
             upload_stages: Mutex::default(),
+            unused_ballots: Mutex::default(),
             head_starts: Mutex::default(),
             journal: Mutex::new(journal),
             left: Mutex::default(),

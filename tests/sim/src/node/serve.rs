@@ -15,7 +15,7 @@ use vsd_core_media::upload::state::UploadState;
 use vsd_core_state::{
     meta::{
         Command, CommandEntry, UploadBegin,
-        table::{ClientId, Response},
+        table::{ClientId, Response, UploadPhase},
     },
     raft::timekeeper::is_upkeep,
 };
@@ -23,7 +23,7 @@ use vsd_core_state::{
 use super::{KnownLeader, Node};
 use crate::{
     invariant::{dsk1, int1, jrn},
-    message::{NotProposed, Refused, Reply, Request, UploadStatus, VideoInfo},
+    message::{NotProposed, Refused, Reply, Request, SentChunk, UploadStatus, VideoInfo},
     reader::Consistency,
     replica::Snapshot,
 };
@@ -42,6 +42,7 @@ impl Node {
             }
             Request::ReadIndex => Reply::Index(self.own_index()),
             Request::Put { to, .. }
+            | Request::Chain { to, .. }
             | Request::Get { to, .. }
             | Request::Check { to, .. }
             | Request::Tally { to, .. }
@@ -50,19 +51,10 @@ impl Node {
                 Reply::Misdirected
             }
             Request::Put { asset, chunk, bytes, terms, .. } => {
-                let index = terms.log_index;
-                let Some(store) = self.store() else { return Reply::Put(Err(Refused::Failed)) };
-                store.on_newer_index(asset, index);
-                let stored = store.put(asset, chunk, bytes, terms).await;
-                self.say(|| {
-                    format!("stores {asset} {} at index {index}: {stored:?}", chunk.short())
-                });
-                if stored.is_ok() {
-                    let key = ChunkKey { hash: chunk, asset };
-                    self.world.oracle.counted_on(self.id, key, index);
-                    dsk1::taken(&self.world, &self.machine, &key);
-                }
-                Reply::Put(stored.map(drop))
+                Reply::Put(self.store_sent(SentChunk { asset, chunk, bytes, terms }).await)
+            }
+            Request::Chain { next, sent, answers, .. } => {
+                self.serve_chain(next, sent, answers).await
             }
             Request::Get { asset, chunk, .. } => match self.store() {
                 Some(store) => {
@@ -98,6 +90,22 @@ impl Node {
                 Reply::Part(self.part(asset, version, ballot, &track, no).await)
             }
         }
+    }
+
+    pub(super) async fn store_sent(&self, sent: SentChunk) -> Result<(), Refused> {
+        let SentChunk { asset, chunk, bytes, terms } = sent;
+        let index = terms.log_index;
+        let store = self.store().ok_or(Refused::Failed)?;
+
+        store.on_newer_index(asset, index);
+        let stored = store.put(asset, chunk, bytes, terms).await;
+        self.say(|| format!("stores {asset} {} at index {index}: {stored:?}", chunk.short()));
+        stored?;
+
+        let key = ChunkKey { hash: chunk, asset };
+        self.world.oracle.counted_on(self.id, key, index);
+        dsk1::taken(&self.world, &self.machine, &key);
+        Ok(())
     }
 
     async fn check(&self, asset: AssetId, chunks: &[ChunkHash], index: u64, deep: bool) -> Reply {
@@ -180,6 +188,9 @@ impl Node {
             ))));
         };
         drop(state);
+        if record.phase == UploadPhase::Receiving {
+            lock(&self.unused_ballots).insert(upload);
+        }
 
         let received = Command::UploadReceived { upload, ballot: record.ballot, sha256, bytes };
         Reply::Ordered(self.propose(received).await)

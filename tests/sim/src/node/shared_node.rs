@@ -12,7 +12,7 @@ use vs_core::{
 };
 use vsd_core_cluster::cluster::{
     ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, PutOptions, RepairEvent,
-    Unavailable, io::OpenTier,
+    Unavailable, chain::ChainAnswers, io::OpenTier,
 };
 use vsd_core_engine::storage::ChunkTally;
 use vsd_core_state::{
@@ -120,6 +120,18 @@ impl NodeHost for SharedNode {
         within: Duration,
     ) -> Result<(), PutError> {
         self.0.put_chunk(node, asset, chunk, bytes, terms, within).await
+    }
+
+    fn put_chain(
+        &self,
+        chain: Vec<NodeId>,
+        asset: AssetId,
+        chunk: ChunkHash,
+        bytes: Bytes,
+        terms: PutOptions,
+        within: Duration,
+    ) -> ChainAnswers<'_> {
+        self.0.put_chain(chain, asset, chunk, bytes, terms, within)
     }
 
     async fn read_own_copy(&self, asset: AssetId, chunk: ChunkHash) -> Option<Bytes> {

@@ -392,7 +392,7 @@ impl Store {
         let Ok(chunk) = VerifiedChunk::receive(bytes, chunk, crc) else {
             return Err(Refused::Corrupt);
         };
-        let put = Put { asset, chunk, frees_space };
+        let put = Put { frees_space, ..Put::new(asset, chunk) };
         let key = put.key();
         let outcome = self.writer.put(self, put).await.map_err(|error| match error {
             WriteError::Full => Refused::Full,

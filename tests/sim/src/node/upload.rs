@@ -225,6 +225,10 @@ impl UploadHost for SimUploadHost {
         Some(hasher.received())
     }
 
+    fn claim_unused_ballot(&self) -> bool {
+        lock(&self.node.unused_ballots).remove(&self.upload)
+    }
+
     async fn take_head_start(&self) -> Option<HeadStart> {
         let result = lock(&self.node.head_starts).remove(&self.upload)?;
         result.await.ok()

@@ -38,7 +38,7 @@ use vsctl_base::{
     context::Context,
 };
 use vsctl_transfer::download::{
-    file::{self, TrackSource, WriteMode},
+    file::{self, TrackSource, Verification, WriteMode},
     recording::joined_track,
 };
 
@@ -267,9 +267,17 @@ impl Exporter<'_> {
 
         let source = TrackSource { connector: self.context.connector(), reader, track, task };
         let part_suffix = &format!(".{}.part", track.sha256.short());
-        let written =
-            file::to_file(source, path, WriteMode { resume: true, force: false, part_suffix })
-                .await;
+        let written = file::to_file(
+            source,
+            path,
+            WriteMode {
+                resume: true,
+                force: false,
+                part_suffix,
+                verification: Verification::WholeFile,
+            },
+        )
+        .await;
         written.map_err(|error| failure_from_chain(error.chain()))
     }
 }

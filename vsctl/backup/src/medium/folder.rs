@@ -14,7 +14,7 @@ use vs_core::{
 };
 use vs_export::written_files::file_error;
 use vsctl_base::context::Context;
-use vsctl_transfer::download::file::{TrackSource, WriteMode, to_file};
+use vsctl_transfer::download::file::{TrackSource, Verification, WriteMode, to_file};
 
 use super::source::OWN;
 
@@ -103,7 +103,12 @@ pub(crate) async fn store_track(
         .map_err(|error| file_error(dest, "create", &error))?;
 
     let part_suffix = format!(".{}.part", source.track.sha256.short());
-    let mode = WriteMode { resume: true, force: true, part_suffix: &part_suffix };
+    let mode = WriteMode {
+        resume: true,
+        force: true,
+        part_suffix: &part_suffix,
+        verification: Verification::WholeFile,
+    };
     to_file(source, dest, mode).await.map_err(|error| failure_from_chain(error.chain()))?;
     sync_names(root, dest)
 }

@@ -57,7 +57,7 @@ pub(super) fn rows(mut steps: Steps) -> Vec<StepRow> {
             }
             StepKind::Granted if rows.is_empty() => {
                 format!(
-                    "takes ballot {} in one log entry, for all chunks of the upload",
+                    "has got ballot {} in one log entry, for all chunks of the upload",
                     step.ballot
                 )
             }

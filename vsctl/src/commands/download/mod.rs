@@ -41,7 +41,7 @@ use vsctl_terminal::{
     ui::command_line_without,
 };
 use vsctl_transfer::download::{
-    file::{TrackSource, WriteMode, check_free, is_already_downloaded, put_in_place},
+    file::{TrackSource, Verification, WriteMode, check_free, is_already_downloaded, put_in_place},
     recording,
     salvage::SalvagedFile,
     source::{self, Source, with_file_name},
@@ -89,6 +89,15 @@ pub(crate) struct DownloadArgs {
     /// Save what is readable as NAME.salvaged.EXT
     #[arg(long, conflicts_with_all = ["all", "resume"])]
     salvage: bool,
+    /// Hash a derived original as a whole too (slower)
+    #[arg(long)]
+    whole_hash: bool,
+}
+
+impl DownloadArgs {
+    fn verification(&self) -> Verification {
+        if self.whole_hash { Verification::WholeFile } else { Verification::Chunks }
+    }
 }
 
 row! {
@@ -349,10 +358,17 @@ async fn download_verified(
         let to = human::shell_quote_path(&dest);
         let name = human::shell_quote(&track.name);
         let force = if args.force { " --force" } else { "" };
-        let again = format!("vsctl download {} {to} --track {name}{force} --resume", manifest.id);
+        let hash = if args.whole_hash { " --whole-hash" } else { "" };
+        let again =
+            format!("vsctl download {} {to} --track {name}{force}{hash} --resume", manifest.id);
         app.ui.set_interrupt_message(Some(format!("interrupted; resume with: {again}")));
 
-        let mode = WriteMode { resume: args.resume, force: args.force, part_suffix: ".part" };
+        let mode = WriteMode {
+            resume: args.resume,
+            force: args.force,
+            part_suffix: ".part",
+            verification: args.verification(),
+        };
         write_file(&reader, &source, &dest, mode, app).await?;
     }
 
@@ -477,7 +493,8 @@ async fn download_by_title(
         .filter(|path| path.exists() || !taken.would_share_sidecars(path, has_sidecars));
     let dest = free_name(track, paths, taken).await;
     taken.stems.insert(dest.with_extension(""), has_sidecars);
-    let is_complete = write_unless_there(&reader, &source, &dest, taken, app).await?;
+    let is_complete =
+        write_unless_there(&reader, &source, &dest, taken, args.verification(), app).await?;
 
     let mut row = FileRow::new(&dest, &manifest, track);
     if track.name == ORIGINAL_TRACK {
@@ -516,7 +533,15 @@ async fn download_sidecars(
         let dest =
             free_name(track, shared.into_iter().chain(paths_beside(video_file, track)), taken)
                 .await;
-        write_unless_there(reader, &Source::Stored(track.clone()), &dest, taken, app).await?;
+        write_unless_there(
+            reader,
+            &Source::Stored(track.clone()),
+            &dest,
+            taken,
+            Verification::WholeFile,
+            app,
+        )
+        .await?;
         written.push(dest.display().to_string());
     }
     Ok(written)
@@ -571,6 +596,7 @@ async fn write_unless_there(
     source: &Source,
     dest: &Path,
     taken: &mut TakenNames,
+    verification: Verification,
     app: &App,
 ) -> anyhow::Result<bool> {
     taken.paths.insert(dest.to_owned());
@@ -582,7 +608,7 @@ async fn write_unless_there(
         }
         // A plain NAME.part may be the file of another program.
         let part_suffix = &format!(".{}.part", short_id(&reader.manifest().video.id));
-        let mode = WriteMode { resume: true, force: false, part_suffix };
+        let mode = WriteMode { resume: true, force: false, part_suffix, verification };
         write_file(reader, source, dest, mode, app).await?;
     }
     Ok(is_complete)

@@ -1,9 +1,10 @@
 //! Writes a track to a file or to standard output.
 //!
-//! The bytes go to `DEST.part`, which is renamed to DEST once it has the SHA-256 of the track and is
-//! synced, so DEST is complete or missing. Chunks are hashed only to find a wrong one: after that
-//! check has failed, and in what an interrupted download left. A pipe cannot take bytes back, so
-//! there each chunk is hashed before it is written.
+//! The bytes go to `DEST.part`, which is renamed to DEST once it is verified and synced, so DEST is
+//! complete or missing. A derived original is [verified by its chunks](super::parallel), and any
+//! other track by its SHA-256. The fetched chunks themselves are hashed only to find a wrong one
+//! after that check has failed. A pipe cannot take bytes back, so there each is hashed before it is
+//! written.
 
 use std::{
     fs::{self, OpenOptions, TryLockError},
@@ -14,7 +15,7 @@ use std::{
 };
 
 use bytes::Bytes;
-use futures::{Stream, StreamExt, TryStreamExt, stream};
+use futures::{FutureExt, Stream, StreamExt, TryStreamExt, stream};
 use tokio_util::task::AbortOnDropHandle;
 use tracing::debug;
 use vs_client::{
@@ -33,10 +34,13 @@ use vs_core::{
 use vs_export::{checksum::has_content, written_files::file_error};
 use vsctl_base::ui::ProgressTask;
 
-use super::sink::{PartFile, Sink, TrackHasher};
+use super::{
+    parallel,
+    sink::{PartFile, Sink, TrackHasher},
+};
 
 /// Chunks fetched at the same time.
-const FETCHES: usize = 4;
+pub(super) const FETCHES: usize = 4;
 
 /// Fails if DEST exists, unless it is a regular file and `force` is set.
 pub fn check_free(dest: &Path, force: bool) -> Result<(), Failure> {
@@ -87,6 +91,16 @@ pub struct WriteMode<'a> {
     pub resume: bool,
     /// Replaces DEST.
     pub force: bool,
+    pub verification: Verification,
+}
+
+/// How [`to_file`] verifies a derived original. Other tracks are always hashed as a whole.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Verification {
+    /// By the hashes of its chunks, in parallel.
+    Chunks,
+    /// By the SHA-256 of the whole file, which does not rely on the proof of the original.
+    WholeFile,
 }
 
 /// Writes the track to `DEST.part`, and renames that to DEST once it is verified and synced.
@@ -122,10 +136,10 @@ pub async fn to_file(
     }
 
     let mut file = PartFile::new(file, part.clone());
-    match source.download_to(&mut file, ChunkCheck::WholeTrack).await {
+    match source.download_to(&mut file, mode.verification, ChunkCheck::ByCaller).await {
         Err(error) if is_integrity_failure(&error) => {
             debug!(%error, "checking each chunk to find the corrupt one");
-            source.download_to(&mut file, ChunkCheck::EachChunk).await?;
+            source.download_to(&mut file, mode.verification, ChunkCheck::EachChunk).await?;
         }
         ended => ended?,
     }
@@ -152,7 +166,16 @@ pub fn put_in_place(part: &Path, dest: &Path, force: bool) -> Result<(), Failure
 
 impl TrackSource<'_> {
     /// Downloads the track into the file, whose bytes are checked and reused.
-    async fn download_to(&self, file: &mut PartFile, check: ChunkCheck) -> anyhow::Result<()> {
+    async fn download_to(
+        &self,
+        file: &mut PartFile,
+        verification: Verification,
+        check: ChunkCheck,
+    ) -> anyhow::Result<()> {
+        if verification == Verification::Chunks && self.track.is_derived() {
+            return Ok(Box::pin(parallel::download(self, file, check)).await?);
+        }
+
         let kept = file.rewind()?;
         self.download(&mut Sink::File(file), kept, check).await
     }
@@ -222,8 +245,7 @@ fn is_integrity_failure(error: &anyhow::Error) -> bool {
     error.downcast_ref::<Failure>().is_some_and(|failure| failure.code == ErrorCode::Integrity)
 }
 
-/// Fetches several chunks at a time, and yields them in order. Each has a task of its own, so they
-/// are received while the caller hashes and writes an earlier one.
+/// Fetches several chunks at a time, and yields them in order.
 pub fn fetch_in_order(
     reader: &Arc<VideoReader>,
     part: Part,
@@ -231,16 +253,23 @@ pub fn fetch_in_order(
     client: &ChunkClient,
 ) -> impl Stream<Item = Result<Bytes, Failure>> {
     let part = Arc::new(part);
-    let start = move |chunk: ChunkRef| {
-        let reader = reader.clone();
-        let client = client.clone();
-        let part = part.clone();
-        AbortOnDropHandle::new(tokio::spawn(
-            async move { reader.chunk(&client, &part, &chunk).await },
-        ))
-    };
-    let fetched = stream::iter(wanted).map(start).buffered(FETCHES);
-    fetched
+    let fetch = move |chunk| spawn_fetch(reader, client, part.clone(), chunk);
+    stream::iter(wanted).map(fetch).buffered(FETCHES)
+}
+
+/// Fetches a chunk in a task of its own, so that it is received while the caller hashes and writes
+/// an earlier one.
+pub(super) fn spawn_fetch(
+    reader: &Arc<VideoReader>,
+    client: &ChunkClient,
+    part: Arc<Part>,
+    chunk: ChunkRef,
+) -> impl Future<Output = Result<Bytes, Failure>> + use<> {
+    let reader = reader.clone();
+    let client = client.clone();
+    let task = tokio::spawn(async move { reader.chunk(&client, &part, &chunk).await });
+
+    AbortOnDropHandle::new(task)
         .map(|ended| ended.map_err(|panic| Failure::new(ErrorCode::Internal, panic.to_string()))?)
 }
 

@@ -1,6 +1,8 @@
 //! Fetches tracks into files, and verifies them.
 
+mod coverage;
 pub mod file;
+mod parallel;
 pub mod recording;
 pub mod salvage;
 pub mod sink;

@@ -22,7 +22,7 @@ use vs_export::{
 use vsctl_base::context::Context;
 
 use super::{
-    file::{self, TrackSource, WriteMode},
+    file::{self, TrackSource, Verification, WriteMode},
     sink::write_to_stdout,
 };
 
@@ -71,7 +71,12 @@ impl Recording {
         let scratch = TempDir::with_prefix_in("vsctl-", folder)
             .map_err(|error| file_error(folder, "write to", &error))?;
         for source in &sources {
-            let mode = WriteMode { part_suffix: ".part", resume: false, force: true };
+            let mode = WriteMode {
+                part_suffix: ".part",
+                resume: false,
+                force: true,
+                verification: Verification::WholeFile,
+            };
             let dest = scratch.path().join(&source.name);
             let task = &context.ui.progress_reporter().task(&source.name);
             let track = TrackSource { connector: context.connector(), reader, track: source, task };

@@ -3,7 +3,9 @@
 use std::{
     fs::File,
     io::{self, Read, Seek, Write},
+    os::unix::fs::FileExt,
     path::PathBuf,
+    sync::Arc,
     thread::{self, JoinHandle},
 };
 
@@ -12,6 +14,7 @@ use tokio::{sync::mpsc, task};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::{Hash, Hasher},
+    pool::transfer_buffer,
 };
 use vs_export::written_files::file_error;
 
@@ -76,7 +79,26 @@ impl PartFile {
 
     fn write(&mut self, bytes: &[u8]) -> Result<(), Failure> {
         self.file.write_all(bytes).map_err(|error| self.write_error(&error))?;
-        self.unsynced_bytes += bytes.len();
+        self.note_written(bytes.len())
+    }
+
+    /// A handle with which several threads read and write the file.
+    pub(crate) fn at_offsets(&self) -> Result<Arc<OffsetFile>, Failure> {
+        let file = self.file.try_clone().map_err(|error| self.write_error(&error))?;
+        Ok(Arc::new(OffsetFile { file, path: self.path.clone() }))
+    }
+
+    /// Cuts off what lies behind `bytes`, and returns the length of the file.
+    pub(crate) fn truncate_to(&mut self, bytes: u64) -> Result<u64, Failure> {
+        if self.rewind()? > bytes {
+            self.file.set_len(bytes).map_err(|error| self.write_error(&error))?;
+        }
+        self.rewind()
+    }
+
+    /// Counts bytes that were written, and has the disk write them in the background.
+    pub(crate) fn note_written(&mut self, bytes: usize) -> Result<(), Failure> {
+        self.unsynced_bytes += bytes;
 
         let is_disk_idle = self.write_back.as_ref().is_none_or(JoinHandle::is_finished);
         if self.unsynced_bytes >= WRITE_BACK_BYTES && is_disk_idle {
@@ -103,6 +125,27 @@ impl PartFile {
 
     fn write_error(&self, error: &io::Error) -> Failure {
         file_error(&self.path, "write", error)
+    }
+}
+
+/// The incomplete file of a download, for reads and writes at any offset.
+pub(crate) struct OffsetFile {
+    file: File,
+    path: PathBuf,
+}
+
+impl OffsetFile {
+    pub(crate) fn read_at(&self, offset: u64, length: usize) -> Result<Bytes, Failure> {
+        let mut buffer = transfer_buffer(length);
+        let read = self.file.read_exact_at(buffer.as_mut(), offset);
+        read.map_err(|error| file_error(&self.path, "read", &error))?;
+        Ok(buffer.freeze())
+    }
+
+    pub(crate) fn write_at(&self, offset: u64, bytes: &[u8]) -> Result<(), Failure> {
+        self.file
+            .write_all_at(bytes, offset)
+            .map_err(|error| file_error(&self.path, "write", &error))
     }
 }
 

@@ -10,6 +10,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use bytes::Bytes;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::task::AbortOnDropHandle;
@@ -32,6 +33,8 @@ pub(crate) struct Payload {
     pub(crate) upload: String,
     /// The offset of the first block.
     pub(crate) from: u64,
+    /// The end of the file, which is sent before the blocks too. It may be empty.
+    pub(crate) tail: Bytes,
     pub(crate) blocks: Blocks,
     pub(crate) in_advance: bool,
     pub(crate) limiter: RateLimiter,
@@ -97,34 +100,43 @@ async fn send_blocks(
     queue: mpsc::Sender<v1::AppendRequest>,
     sent: Arc<AtomicU64>,
 ) -> Result<SendResult, Failure> {
-    let Payload { upload, mut blocks, in_advance, limiter, .. } = payload;
+    let Payload { upload, from, mut tail, mut blocks, in_advance, limiter } = payload;
 
     // Only the first request names the session.
     let mut upload = Some(upload);
+    let mut request_at = |offset| v1::AppendRequest {
+        upload: upload.take().unwrap_or_default(),
+        offset,
+        in_advance,
+        ..v1::AppendRequest::default()
+    };
+
+    while !tail.is_empty() {
+        let slice = tail.split_to(tail.len().min(limiter.block_bytes()));
+        limiter.acquire(slice.len()).await;
+        if queue.send(v1::AppendRequest { tail: slice, ..request_at(from) }).await.is_err() {
+            return Ok(SendResult::Part);
+        }
+    }
+
+    let mut has_sent_data = false;
     while let Some(block) = blocks.recv().await {
         let block = block?;
         limiter.acquire(block.data.len()).await;
 
         let end = block.offset + block.data.len() as u64;
-        let upload = upload.take().unwrap_or_default();
-        let request =
-            v1::AppendRequest { upload, offset: block.offset, data: block.data, in_advance };
+        let request = v1::AppendRequest { data: block.data, ..request_at(block.offset) };
         if queue.send(request).await.is_err() {
             return Ok(SendResult::Part);
         }
         sent.store(end, Ordering::Relaxed);
+        has_sent_data = true;
     }
 
-    // The server answers only after a request that names the session, so one is sent even if there
-    // were no bytes left. If the stream is closed, the receiving half reports that.
-    if let Some(upload) = upload {
-        let request = v1::AppendRequest {
-            upload,
-            offset: sent.load(Ordering::Relaxed),
-            data: bytes::Bytes::new(),
-            in_advance,
-        };
-        let _ = queue.send(request).await;
+    // The server answers only after a request with an offset, so one is sent even if there were no
+    // bytes left. If the stream is closed, the receiving half reports that.
+    if !has_sent_data {
+        let _ = queue.send(request_at(from)).await;
     }
     Ok(SendResult::All)
 }

@@ -6,6 +6,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use bytes::Bytes;
 use tonic::Streaming;
 use tracing::{debug, info};
 use vs_client::{connect::Client, rpc};
@@ -327,8 +328,14 @@ impl Driver<'_> {
             Source::Stream(stream) => stream.blocks(from),
         };
 
+        // A head start begins with the first call, and a file that is sent in advance needs none yet.
+        let tail = match source {
+            Source::File(file) if from == 0 && !in_advance => file.tail().await,
+            _ => Bytes::new(),
+        };
+
         let upload = upload.to_string();
-        let payload = Payload { upload, from, blocks, in_advance, limiter: limiter.clone() };
+        let payload = Payload { upload, from, tail, blocks, in_advance, limiter: limiter.clone() };
         self.append = Some(AppendCall::open(&self.client, payload).await?);
         Ok(AppendProgress::Opened)
     }

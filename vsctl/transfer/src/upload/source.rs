@@ -23,12 +23,13 @@ use tokio::sync::{Notify, mpsc};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::{Hash, Hasher},
-    limit::APPEND_BYTES_MAX,
+    limit::{APPEND_BYTES_MAX, HEAD_START_BYTES_MIN, TAIL_BYTES_MAX},
     pool::transfer_buffer,
     sync::lock,
     text::shell_quote_path,
 };
 
+use super::mp4_index::end_of_frames;
 use crate::scan::{
     discs::{bluray, dvd::Dvd, piece::Piece},
     naming::title_from_path,
@@ -257,6 +258,26 @@ impl FileSource {
             }
         });
         blocks
+    }
+
+    /// The end of the file, if the node needs it first to make the tracks while the rest arrives.
+    /// Otherwise it is empty, also after an error, which sending the file reports.
+    pub(crate) async fn tail(&self) -> Bytes {
+        let source = self.clone();
+        let read = move || {
+            let size = source.version.size;
+            let start = end_of_frames(size, |offset| source.reader_at(offset))?;
+            let length = usize::try_from(size - start).ok().filter(|it| *it <= TAIL_BYTES_MAX)?;
+
+            let mut tail = vec![0; length];
+            source.reader_at(start).and_then(|mut file| file.read_exact(&mut tail)).ok()?;
+            Some(Bytes::from(tail))
+        };
+
+        if self.version.size < HEAD_START_BYTES_MIN {
+            return Bytes::new();
+        }
+        tokio::task::spawn_blocking(read).await.ok().flatten().unwrap_or_default()
     }
 
     /// Passes the bytes `from..to` to `take`, until that returns false.

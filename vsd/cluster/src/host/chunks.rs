@@ -10,9 +10,11 @@ use std::{
 };
 
 use bytes::Bytes;
+use futures::{StreamExt, stream};
 use tokio::time::timeout;
 use vs_client::connect::{
     Client, Connector,
+    chain::{ChainBody, ChainLine, ChainPut, ChainStatus},
     chunk::{ChunkClient, ChunkError, PutHeaders},
 };
 use vs_core::{
@@ -23,10 +25,14 @@ use vs_core::{
 };
 use vs_wire::{ChunkCheckResult, v1};
 use vsd_base::{boxed, metrics::Metrics, steps};
-use vsd_core_cluster::cluster::{ChunkQuery, PutOptions};
-use vsd_core_engine::storage::{ChunkTally, Put, VerifiedChunk, WriteError};
+use vsd_core_cluster::cluster::{
+    ChunkQuery, PutError, PutOptions,
+    chain::{ChainAnswer, ChainAnswers},
+    write::PUT_TIMEOUT,
+};
+use vsd_core_engine::storage::{ChunkTally, Put, VerifiedChunk, WriteError, WriteHints};
 use vsd_meta::Meta;
-use vsd_store::storage::store::ChunkStore;
+use vsd_store::storage::{relay::ChainSender, store::ChunkStore};
 
 /// How long a node may take to accept a connection, and to look into its index for background work.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
@@ -192,6 +198,7 @@ pub struct ChunkSender {
 struct SendCounts {
     puts: AtomicU64,
     acks: AtomicU64,
+    relayed: AtomicU64,
     /// New replicas and their bytes, by purpose.
     moved: Mutex<BTreeMap<&'static str, (u64, u64)>>,
 }
@@ -220,18 +227,11 @@ impl ChunkSender {
         };
         self.counts.puts.fetch_add(1, Relaxed);
 
-        let step = |detail| v1::Step {
-            peer: Some(node.0),
-            chunk: hash.to_string(),
-            detail,
-            ..v1::Step::default()
-        };
-        steps::record("put", || step(format!("{} bytes", bytes.len())));
+        record_step("put", node, hash, || format!("{} bytes", bytes.len()));
 
-        let PutOptions { log_index: index, frees_space, crc } = terms;
-        let headers = PutHeaders { node, index, frees_space, crc };
+        let headers = headers_for(node, terms);
         let is_first_own_copy = node == self.meta.node()
-            && crc.is_some()
+            && terms.crc.is_some()
             && self.store.chunk_bytes(asset, hash).is_none();
         let put = if is_first_own_copy {
             let storing = timeout(deadline, self.put_own_copy(&addr, asset, hash, bytes, terms));
@@ -239,10 +239,67 @@ impl ChunkSender {
         } else {
             self.client.put(&addr, headers, asset, hash, bytes, deadline).await.map(drop)
         };
-        put.inspect_err(|error| steps::record("failed", || step(error.to_string())))?;
-        steps::record("durable", || step(String::new()));
+        put.inspect_err(|error| record_step("failed", node, hash, || error.to_string()))?;
+        record_step("durable", node, hash, String::new);
         self.counts.acks.fetch_add(1, Relaxed);
         Ok(())
+    }
+
+    /// Sends a chunk into a chain, which counts as a PUT to each of its nodes.
+    pub(crate) fn put_chain(
+        &self,
+        chain: Vec<NodeId>,
+        asset: AssetId,
+        hash: ChunkHash,
+        bytes: Bytes,
+        terms: PutOptions,
+        deadline: Duration,
+    ) -> ChainAnswers<'_> {
+        self.counts.puts.fetch_add(chain.len() as u64, Relaxed);
+        let answers = self.send_chain(chain, asset, hash, ChainBody::whole(bytes), terms, deadline);
+
+        let count = move |(node, result): &ChainAnswer| match result {
+            Ok(()) => {
+                record_step("durable", *node, hash, String::new);
+                self.counts.acks.fetch_add(1, Relaxed);
+            }
+            Err(error) => record_step("failed", *node, hash, || error.to_string()),
+        };
+        answers.inspect(count).boxed()
+    }
+
+    /// Sends a chunk to the first node of a chain. There are no answers unless that is a member.
+    fn send_chain(
+        &self,
+        mut chain: Vec<NodeId>,
+        asset: AssetId,
+        hash: ChunkHash,
+        body: ChainBody,
+        terms: PutOptions,
+        deadline: Duration,
+    ) -> ChainAnswers<'static> {
+        let Some(addr) = chain.first().and_then(|first| self.member_addr(*first)) else {
+            return stream::empty().boxed();
+        };
+        let first = chain.remove(0);
+        record_step("put", first, hash, String::new);
+
+        let put =
+            ChainPut { addr, headers: headers_for(first, terms), next: chain, asset, hash, body };
+        let answer_of = |ChainLine { node, status }| match status {
+            ChainStatus::Durable => (node, Ok(())),
+            ChainStatus::Full => (node, Err(PutError::Full(format!("{node} is full")))),
+            ChainStatus::Failed => {
+                (node, Err(PutError::Failed(format!("{node} failed in a chain"))))
+            }
+        };
+
+        self.client.put_chain(put, deadline).map(answer_of).boxed()
+    }
+
+    fn member_addr(&self, node: NodeId) -> Option<String> {
+        let record = self.meta.stale().state.view().node(node).ok()??;
+        if record.removed { None } else { Some(record.spec.addr) }
     }
 
     /// Stores a new chunk of an upload on this node, without the three copies in memory that HTTP would cost.
@@ -259,7 +316,10 @@ impl ChunkSender {
 
         // The index comes first, so that garbage collection does not delete a replica that the upload counts on.
         self.store.record_sender_index(asset, terms.log_index);
-        match self.store.put(Put { asset, chunk, frees_space: terms.frees_space }).await {
+
+        // The upload may read its own copy again, so that stays in the page cache.
+        let hints = WriteHints { is_more_coming: terms.is_more_coming, bypasses_cache: false };
+        match self.store.put(Put { asset, chunk, frees_space: terms.frees_space, hints }).await {
             Ok(_) => Ok(()),
             Err(WriteError::Full) => Err(ChunkError::Full { addr: addr.to_owned() }),
             Err(why) => Err(unavailable(addr, why)),
@@ -279,6 +339,11 @@ impl ChunkSender {
     pub fn node_addr(&self, node: NodeId) -> Option<String> {
         let record = self.meta.stale().state.view().node(node).ok()??;
         Some(record.spec.addr)
+    }
+
+    /// How many chunks this node has passed on in chains.
+    pub fn relayed_chunks(&self) -> u64 {
+        self.counts.relayed.load(Relaxed)
     }
 
     /// Adds the counts to `to`, with `work` in their names.
@@ -308,6 +373,37 @@ impl ChunkSender {
             moved.iter().map(|(kind, sums)| (kind, sums.1)),
         );
     }
+}
+
+impl ChainSender for ChunkSender {
+    fn pass_on(
+        &self,
+        chain: Vec<NodeId>,
+        asset: AssetId,
+        hash: ChunkHash,
+        body: ChainBody,
+        terms: PutOptions,
+    ) -> ChainAnswers<'static> {
+        if !chain.is_empty() {
+            self.counts.relayed.fetch_add(1, Relaxed);
+        }
+        self.send_chain(chain, asset, hash, body, terms, PUT_TIMEOUT)
+    }
+}
+
+fn headers_for(node: NodeId, terms: PutOptions) -> PutHeaders {
+    let PutOptions { log_index, frees_space, crc, cached_on, .. } = terms;
+    PutHeaders { node, index: log_index, frees_space, crc, cached_on }
+}
+
+/// Records a message of a chunk for `vsctl lab consensus`.
+fn record_step(kind: &'static str, peer: NodeId, hash: ChunkHash, detail: impl FnOnce() -> String) {
+    steps::record(kind, || v1::Step {
+        peer: Some(peer.0),
+        chunk: hash.to_string(),
+        detail: detail(),
+        ..v1::Step::default()
+    });
 }
 
 fn unavailable(addr: &str, why: impl std::fmt::Display) -> ChunkError {

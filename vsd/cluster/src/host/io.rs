@@ -23,7 +23,7 @@ use vsd_base::system::wall_ms;
 use vsd_core_cluster::{
     cluster::{
         ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, PutOptions, RepairEvent,
-        Unavailable, io::OpenTier,
+        Unavailable, chain::ChainAnswers, io::OpenTier,
     },
     repair::scheme_policy::scheme_label,
     tier::inventory::find_future_object,
@@ -266,6 +266,18 @@ impl NodeHost for DaemonHost {
             | ChunkError::Corrupt { .. }
             | ChunkError::Unavailable { .. } => PutError::Failed(error.to_string()),
         })
+    }
+
+    fn put_chain(
+        &self,
+        chain: Vec<NodeId>,
+        asset: AssetId,
+        chunk: ChunkHash,
+        bytes: Bytes,
+        terms: PutOptions,
+        within: Duration,
+    ) -> ChainAnswers<'_> {
+        self.sender.put_chain(chain, asset, chunk, bytes, terms, within)
     }
 
     async fn read_own_copy(&self, asset: AssetId, chunk: ChunkHash) -> Option<Bytes> {

@@ -3,4 +3,4 @@
 pub mod buckets;
 pub mod chunks;
 pub(crate) mod io;
-mod writer_steps;
+pub mod writer_steps;

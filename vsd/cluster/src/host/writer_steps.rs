@@ -21,6 +21,7 @@ impl WriterCommand {
             Command::LeaseRenew { ballot, .. } => Some(Self::RenewLease(*ballot)),
             Command::OriginalStored { ballot, .. } => Some(Self::CommitOriginal(*ballot)),
             Command::Commit { ballot, .. } => Some(Self::CommitTracks(*ballot)),
+            Command::Batch { entries } => Self::of(&entries.last()?.command),
             _ => None,
         }
     }
@@ -40,9 +41,15 @@ impl WriterCommand {
 
     /// Records how the log has answered the command.
     pub(super) fn record_response(self, response: &Response) {
+        if let Response::Batch(responses) = response
+            && let Some(last) = responses.last()
+        {
+            return self.record_response(last);
+        }
+
         let (ballot, subject) = match (self, response) {
             (Self::TakeBallot, Response::Opened { ballot, .. }) => {
-                return record(StepKind::Granted, *ballot, "");
+                return record_granted(*ballot);
             }
             (Self::TakeBallot, _) => return,
             (Self::RenewLease(ballot), _) => (ballot, "lease"),
@@ -59,6 +66,11 @@ impl WriterCommand {
             _ => record(StepKind::Committed, ballot, subject),
         }
     }
+}
+
+/// Records that this node begins to write under a ballot.
+pub fn record_granted(ballot: Ballot) {
+    record(StepKind::Granted, ballot, "");
 }
 
 fn record(kind: StepKind, ballot: Ballot, detail: &str) {

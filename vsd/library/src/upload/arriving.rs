@@ -1,6 +1,6 @@
 //! Reads a file from the spool while it still arrives.
 //!
-//! Invariant: a read gives synced bytes, or it cancels the head start. ffmpeg takes an error for the
+//! Invariant: a read gives bytes of the file, or it cancels the head start. ffmpeg takes an error for the
 //! end of the file, so nothing that it has made may be used after one.
 
 use std::{
@@ -19,12 +19,15 @@ use vs_core::{
     id::UploadId,
 };
 
-use super::spool::{SYNC_BYTES, Spool, blocking};
+use super::{
+    spool::{Spool, blocking},
+    tail::Tail,
+};
 
 /// How long ffmpeg is kept waiting for a client that has paused.
 const PAUSE_MAX: Duration = Duration::from_secs(30);
-/// A read further ahead of the synced bytes is one of an index at the end of the file.
-const AHEAD_BYTES_MAX: u64 = SYNC_BYTES;
+/// A read further ahead of the written bytes is one of an index at the end of the file.
+const AHEAD_BYTES_MAX: u64 = 32 << 20;
 
 /// The file of an upload that is receiving; cheap to clone.
 #[derive(Clone, Debug)]
@@ -33,7 +36,8 @@ pub(super) struct ArrivingFile {
     pub(super) upload: UploadId,
     /// The length that the client has announced.
     pub(super) bytes: u64,
-    pub(super) synced: watch::Receiver<u64>,
+    pub(super) written: watch::Receiver<u64>,
+    pub(super) tail: Option<Tail>,
     pub(super) bytes_read: Arc<AtomicU64>,
     pub(super) given_up: CancellationToken,
 }
@@ -42,7 +46,7 @@ impl ArrivingFile {
     /// Waits for these bytes, and reads them.
     pub(super) async fn read(&self, at: u64, bytes: usize) -> Result<Bytes, Failure> {
         let read = tokio::select! {
-            read = self.read_when_synced(at, bytes) => read,
+            read = self.read_when_known(at, bytes) => read,
             () = self.given_up.cancelled() => Err(given_up("the head start has ended")),
         };
         if let Err(failure) = &read {
@@ -52,28 +56,78 @@ impl ArrivingFile {
         read
     }
 
-    async fn read_when_synced(&self, at: u64, bytes: usize) -> Result<Bytes, Failure> {
-        let mut synced = self.synced.clone();
-        let mut offset = *synced.borrow_and_update();
-        if at > offset + AHEAD_BYTES_MAX {
-            return Err(given_up("its container needs the end of the file first"));
+    /// Waits for the whole file, and checks that it ends as its client has said. Until then nothing
+    /// that was made with the tail may be used.
+    pub(super) async fn confirm_tail(&self) -> Result<(), Failure> {
+        let Some(tail) = &self.tail else { return Ok(()) };
+        let spooled = tokio::select! {
+            read = self.read_when_written(tail.offset, tail.bytes.len()) => read?,
+            () = self.given_up.cancelled() => return Err(given_up("the head start has ended")),
+        };
+        if spooled == tail.bytes {
+            Ok(())
+        } else {
+            Err(given_up("its end differs from what was sent first"))
         }
+    }
 
-        while offset < at + bytes as u64 {
-            if !matches!(timeout(PAUSE_MAX, synced.changed()).await, Ok(Ok(()))) {
+    async fn read_when_known(&self, at: u64, bytes: usize) -> Result<Bytes, Failure> {
+        let read = match self.tail.as_ref().and_then(|tail| tail.read(at, bytes)) {
+            Some(read) => read,
+            None if at > *self.written.borrow() + AHEAD_BYTES_MAX => {
+                return Err(given_up("its container needs the end of the file first"));
+            }
+            None => self.read_when_written(at, bytes).await?,
+        };
+        self.bytes_read.fetch_add(read.len() as u64, Relaxed);
+        Ok(read)
+    }
+
+    async fn read_when_written(&self, at: u64, bytes: usize) -> Result<Bytes, Failure> {
+        let mut written = self.written.clone();
+        while *written.borrow_and_update() < at + bytes as u64 {
+            if !matches!(timeout(PAUSE_MAX, written.changed()).await, Ok(Ok(()))) {
                 return Err(given_up("the client has paused"));
             }
-            offset = *synced.borrow_and_update();
         }
 
         let spool = self.spool.clone();
         let upload = self.upload;
-        let read = blocking(move || spool.read(upload, at, bytes)).await?;
-        self.bytes_read.fetch_add(read.len() as u64, Relaxed);
-        Ok(read)
+        blocking(move || spool.read(upload, at, bytes)).await
     }
 }
 
 fn given_up(why: &str) -> Failure {
     Failure::new(ErrorCode::Conflict, why)
+}
+
+#[cfg(test)]
+mod tests {
+    use vsd_core_engine::storage::cipher::KeyRing;
+
+    use super::*;
+
+    /// A file that has arrived as `0123456789`, and whose client has announced this tail.
+    fn arrived(dir: &std::path::Path, tail: &'static str) -> ArrivingFile {
+        let spool = Spool::new(dir.to_owned(), KeyRing::default());
+        let upload = UploadId::from_random([3; 16]);
+        spool.open(upload).and_then(|mut file| file.append(b"0123456789")).expect("written");
+
+        ArrivingFile {
+            spool,
+            upload,
+            bytes: 10,
+            written: watch::channel(10).1,
+            tail: Some(Tail { offset: 7, bytes: tail.into() }),
+            bytes_read: Arc::default(),
+            given_up: CancellationToken::new(),
+        }
+    }
+
+    #[tokio::test]
+    async fn a_tail_counts_only_if_the_file_ends_with_it() {
+        let scratch = tempfile::tempdir().expect("a scratch folder");
+        assert!(arrived(scratch.path(), "789").confirm_tail().await.is_ok());
+        assert!(arrived(scratch.path(), "7x9").confirm_tail().await.is_err());
+    }
 }

@@ -1,6 +1,8 @@
 //! Ends the receiving of an upload: checks its bytes, commits that they are all there, and starts
 //! the processing.
 
+use std::sync::atomic::Ordering::Relaxed;
+
 use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
@@ -88,6 +90,7 @@ impl Uploader {
             return Err(self.on_file_not_created(&record, failure).await);
         }
         *lock(&live.received) = Some(received);
+        live.has_unused_ballot.store(true, Relaxed);
         *file = None;
         drop(file);
 

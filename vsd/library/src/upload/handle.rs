@@ -246,7 +246,7 @@ impl UploadHandle<'_> {
                     upload: self.id.to_string(),
                     offset,
                     data,
-                    in_advance: false,
+                    ..v1::AppendRequest::default()
                 };
                 offset += block.data.len() as u64;
                 blocks.send(block).await.map_err(|_| {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tokio::sync::oneshot;
 use vs_client::span::Span;
-use vs_core::{error::Failure, sync::lock};
+use vs_core::{error::Failure, limit::HEAD_START_BYTES_MIN, sync::lock};
 use vsd_core_media::upload::head_start::make_head_start;
 use vsd_core_state::meta::{View, table::UploadRecord};
 
@@ -12,20 +12,25 @@ use super::{
     arriving::ArrivingFile,
     host::DaemonUploadHost,
     sessions::{HeadStartState, LiveSession, Uploader},
-    spool::{SYNC_BYTES, SpoolFile},
+    spool::SpoolFile,
+    tail::Tail,
 };
-
-/// A shorter file has arrived before much of it is synced.
-const FILE_BYTES_MIN: u64 = 2 * SYNC_BYTES;
 
 impl Uploader {
     /// Gives a head start to a long file that is still arriving.
-    pub(super) fn try_head_start(&self, record: &UploadRecord, live: &LiveSession) {
-        let Some(bytes) = record.size.filter(|bytes| *bytes >= FILE_BYTES_MIN) else { return };
+    pub(super) fn try_head_start(
+        &self,
+        record: &UploadRecord,
+        live: &LiveSession,
+        tail: Option<Tail>,
+    ) {
+        let Some(bytes) = record.size.filter(|bytes| *bytes >= HEAD_START_BYTES_MIN) else {
+            return;
+        };
         let is_known = is_likely_duplicate(&self.meta().local().view(), record).unwrap_or(true);
 
         if !is_known {
-            self.spawn_head_start(record, live, bytes);
+            self.spawn_head_start(record, live, bytes, tail);
         }
     }
 
@@ -39,12 +44,18 @@ impl Uploader {
         let sha256 = file.received().sha256();
         let known = self.meta().local().view().asset_with_content(&sha256, &record.options);
         if matches!(known, Ok(None)) {
-            self.spawn_head_start(record, live, file.synced);
+            self.spawn_head_start(record, live, file.synced, None);
         }
     }
 
     /// Begins to make the tracks, unless that was tried before, or this node cannot spare the room or a slot.
-    fn spawn_head_start(&self, record: &UploadRecord, live: &LiveSession, bytes: u64) {
+    fn spawn_head_start(
+        &self,
+        record: &UploadRecord,
+        live: &LiveSession,
+        bytes: u64,
+        tail: Option<Tail>,
+    ) {
         let mut state = lock(&live.head_start);
         if self.is_stopping() || !matches!(*state, HeadStartState::NotTried) {
             return;
@@ -63,14 +74,18 @@ impl Uploader {
             spool: self.spool().clone(),
             upload,
             bytes,
-            synced: live.offset.subscribe(),
+            written: live.written.subscribe(),
+            tail,
             bytes_read: Arc::default(),
             given_up: given_up.clone(),
         };
-        let host = DaemonUploadHost::of_arriving(self.clone(), file);
+        let host = DaemonUploadHost::of_arriving(self.clone(), file.clone());
 
         let work = Box::pin(async move {
-            let made = make_head_start(&host, upload, bytes).await;
+            let made = match make_head_start(&host, upload, bytes).await {
+                Ok(made) => file.confirm_tail().await.map(|()| made),
+                failed => failed,
+            };
             match made {
                 // The upload may have ended meanwhile.
                 Ok(made) if !given_up.is_cancelled() => drop(sender.send(made)),

@@ -12,7 +12,7 @@ use vs_core::{
     id::UploadId,
     sync::lock,
 };
-use vsd_cluster::DaemonHost;
+use vsd_cluster::{DaemonHost, host::writer_steps::record_granted};
 use vsd_core_cluster::derive::{error::NotDerived, received::ReceivedFile};
 use vsd_core_media::upload::{
     ffmpeg_args::Excerpt,
@@ -142,6 +142,10 @@ impl UploadHost for DaemonUploadHost {
         lock(&self.live.received).clone()
     }
 
+    fn claim_unused_ballot(&self) -> bool {
+        self.live.has_unused_ballot.swap(false, Relaxed)
+    }
+
     async fn take_head_start(&self) -> Option<HeadStart> {
         let state = std::mem::replace(&mut *lock(&self.live.head_start), HeadStartState::Over);
         let HeadStartState::Running { result, cancel: _cancel } = state else { return None };
@@ -232,6 +236,7 @@ impl TrackHost for DaemonUploadHost {
             UploadEvent::StageStarted { stage, copies, quorum } => {
                 self.report_stage(stage, copies, quorum)
             }
+            UploadEvent::FirstBallotUsed(ballot) => record_granted(ballot),
             UploadEvent::HeadStartUsed => {
                 self.uploader.inner.head_starts_used.fetch_add(1, Relaxed);
             }

@@ -3,10 +3,10 @@
 //!
 //! | step | what is stored | after a crash |
 //! |---|---|---|
-//! | receive | bytes in the spool, synced up to the offset that clients get | the session continues at that offset |
+//! | receive | spooled bytes, synced in the background up to the offset that clients get | the session continues at that offset |
 //! | probe | nothing | the step is repeated, under a higher ballot |
-//! | store | the original's chunks on a quorum, then their parts, then one commit: the video is listed | the step is repeated |
-//! | segment | each track's chunks and parts as ffmpeg makes them, then one commit: the video is ready | the step is repeated |
+//! | store | the original's chunks on a quorum, then their parts and one commit: the video is listed | the step is repeated |
+//! | segment | each track's chunks and parts, the last parts with the commit: the video is ready | the step is repeated |
 //!
 //! Invariants:
 //! - A chunk counts as stored only on a quorum, and a video is listed only when all of it can be
@@ -31,5 +31,7 @@ mod slots;
 pub mod spool;
 mod spool_cipher;
 mod spool_input;
+mod spool_writer;
+mod tail;
 mod watch;
 pub(crate) mod worker;

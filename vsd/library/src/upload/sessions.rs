@@ -5,7 +5,7 @@ use std::{
     path::PathBuf,
     sync::{
         Arc, Mutex,
-        atomic::{AtomicU64, Ordering::Relaxed},
+        atomic::{AtomicBool, AtomicU64, Ordering::Relaxed},
     },
 };
 
@@ -112,10 +112,15 @@ pub struct LiveSession {
     pub file: Arc<tokio::sync::Mutex<Option<SpoolFile>>>,
     /// Cancels the appender when a new connection of the client takes over.
     appender: Arc<Mutex<CancellationToken>>,
+    /// The length up to which the spool file is synced.
     pub offset: Arc<watch::Sender<u64>>,
+    /// The length up to which it is written, and may be read by a head start.
+    pub(super) written: Arc<watch::Sender<u64>>,
     pub(super) progress: Arc<watch::Sender<UploadProgress>>,
     /// Set when all bytes have arrived.
     pub(super) received: Arc<Mutex<Option<ReceivedFile>>>,
+    /// Set together with `received`, until the first attempt claims the ballot.
+    pub(super) has_unused_ballot: Arc<AtomicBool>,
     pub(super) head_start: Arc<Mutex<HeadStartState>>,
     /// Cancelled when the session is forgotten.
     pub(super) ended: CancellationToken,
@@ -142,7 +147,9 @@ impl LiveSession {
             appender: Arc::default(),
             offset: Arc::new(watch::Sender::new(offset)),
             progress: Arc::new(watch::Sender::new(UploadProgress::default())),
+            written: Arc::new(watch::Sender::new(offset)),
             received: Arc::default(),
+            has_unused_ballot: Arc::default(),
             head_start: Arc::default(),
             ended,
         }
@@ -377,6 +384,11 @@ impl Uploader {
 
     pub fn metrics(&self, to: &mut Metrics) {
         self.host().sender().metrics("upload", to);
+        to.total(
+            "upload_relayed_total",
+            "Chunks of other nodes' uploads that this node has passed on.",
+            self.host().sender().relayed_chunks(),
+        );
         let times = lock(&self.inner.processing_times).clone();
         to.push(
             "upload_processing_seconds",

@@ -36,7 +36,7 @@ use vsd_core_media::upload::sidecar::Sidecar;
 
 use super::spool_cipher::SpoolCipher;
 
-/// Bytes written between two syncs.
+/// The most bytes that are written and not synced.
 pub(crate) const SYNC_BYTES: u64 = 32 << 20;
 const READ_BYTES: usize = 1 << 20;
 /// How often the log warns of an offset that cannot be read.
@@ -292,27 +292,52 @@ impl SpoolFile {
 
     /// Makes everything appended durable.
     pub fn sync(&mut self) -> io::Result<()> {
-        if self.synced == self.written {
-            return Ok(());
+        if self.synced < self.written {
+            self.synced = self.begin_sync()?.run()?;
         }
-
-        self.file.sync_data()?;
-        if let Some(cipher) = &self.cipher {
-            cipher.sync()?;
-        }
-
-        // The marker comes last: it must never name bytes that a power cut could take back.
-        let length = self.written.to_le_bytes();
-        let marker = [&length[..], &Crc::of(&length).to_le_bytes()].concat();
-        self.marker.write_all_at(&marker, 0)?;
-        self.marker.sync_data()?;
-        self.synced = self.written;
         Ok(())
+    }
+
+    /// Returns the sync of everything appended so far. It may run beside further appends, but not
+    /// beside another sync.
+    pub(crate) fn begin_sync(&self) -> io::Result<SpoolSync> {
+        Ok(SpoolSync {
+            file: self.file.try_clone()?,
+            tags: self.cipher.as_ref().map(SpoolCipher::clone_tags_file).transpose()?,
+            marker: self.marker.try_clone()?,
+            length: self.written,
+        })
     }
 
     /// The SHA-256 and the checksums of everything appended so far.
     pub fn received(&self) -> ReceivedFile {
         self.hasher.received()
+    }
+}
+
+/// Makes the first bytes of a spool file durable.
+#[derive(Debug)]
+pub(crate) struct SpoolSync {
+    file: File,
+    tags: Option<File>,
+    marker: File,
+    length: u64,
+}
+
+impl SpoolSync {
+    /// Returns the length that is synced now.
+    pub(crate) fn run(self) -> io::Result<u64> {
+        self.file.sync_data()?;
+        if let Some(tags) = &self.tags {
+            tags.sync_data()?;
+        }
+
+        // The marker comes last: it must never name bytes that a power cut could take back.
+        let length = self.length.to_le_bytes();
+        let marker = [&length[..], &Crc::of(&length).to_le_bytes()].concat();
+        self.marker.write_all_at(&marker, 0)?;
+        self.marker.sync_data()?;
+        Ok(self.length)
     }
 }
 

@@ -122,8 +122,9 @@ impl SpoolCipher {
         Ok(())
     }
 
-    pub(super) fn sync(&self) -> io::Result<()> {
-        self.tags.sync_data()
+    /// A handle with which the tags are synced.
+    pub(super) fn clone_tags_file(&self) -> io::Result<File> {
+        self.tags.try_clone()
     }
 
     /// Fills `into` with the decrypted bytes of the upload from the offset `at`.

@@ -37,7 +37,7 @@ impl SpoolInput {
     }
 
     pub(super) async fn of_arriving(file: &ArrivingFile) -> io::Result<Self> {
-        if *file.synced.borrow() == file.bytes && !file.spool.is_encrypted(file.upload) {
+        if *file.written.borrow() == file.bytes && !file.spool.is_encrypted(file.upload) {
             return Self::open(&file.spool, file.upload).await;
         }
 

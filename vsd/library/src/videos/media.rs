@@ -116,7 +116,7 @@ impl Media {
             let listed = media.video.lists[&name].chunks()[position].clone();
             let slice = listed.overlap(&range);
             let media = media.clone();
-            async move { Ok(media.reader.chunk(&media.video, &listed).await?.slice(slice)) }
+            async move { media.reader.chunk_range(&media.video, &listed, slice).await }
         };
         if !track.is_derived() {
             return stream::iter(positions).then(read).boxed();

@@ -7,6 +7,7 @@
 
 use std::{
     collections::BTreeMap,
+    ops::Range,
     sync::{
         Arc,
         atomic::{AtomicU64, Ordering::Relaxed},
@@ -167,6 +168,29 @@ impl NodeReader {
                 stored.read(listed).await
             }
         }
+    }
+
+    /// The checked bytes of a range of a chunk.
+    ///
+    /// Once the cache is full, a range that the page cache has is read from there, with only the
+    /// blocks around it. Loading the whole chunk would cost more, and displace another.
+    pub async fn chunk_range(
+        &self,
+        video: &OpenVideo,
+        listed: &ListedChunk,
+        range: Range<usize>,
+    ) -> Result<Bytes, Failure> {
+        let ChunkRef { hash, bytes } = listed.chunk;
+        let would_displace =
+            !self.cache.contains(&CacheKey::Stored(hash)) && !self.cache.has_room_for(bytes);
+        if would_displace
+            && !listed.part.is_derived()
+            && let Some(read) = self.store.read_cached_range(video.asset, hash, range.clone())
+        {
+            self.fetched_bytes.fetch_add(read.len() as u64, Relaxed);
+            return Ok(read);
+        }
+        Ok(self.chunk(video, listed).await?.slice(range))
     }
 
     /// A stored chunk for work that reads the whole library once, and should displace nothing.

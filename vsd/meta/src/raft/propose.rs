@@ -63,15 +63,7 @@ pub(crate) enum ProposeReply {
 impl From<Result<Response, MetaError>> for ProposeReply {
     fn from(answer: Result<Response, MetaError>) -> Self {
         match answer {
-            // The reason is sent as text, because the other node may be older and not know the
-            // code.
-            Ok(Response::Rejected(why)) => {
-                Self::Applied(Box::new(Response::Rejected(why.into_text())))
-            }
-            Ok(Response::UploadFailed(why)) => {
-                Self::Applied(Box::new(Response::UploadFailed(why.into_text())))
-            }
-            Ok(response) => Self::Applied(Box::new(response)),
+            Ok(response) => Self::Applied(Box::new(with_reasons_as_text(response))),
             Err(MetaError::NotLeader { .. } | MetaError::NoTransferTarget { .. }) => {
                 Self::NotLeader
             }
@@ -84,6 +76,18 @@ impl From<Result<Response, MetaError>> for ProposeReply {
                 Self::Stopped(error.to_string())
             }
         }
+    }
+}
+
+/// Turns the reason of a rejection into text, because the other node may be older and not know its code.
+fn with_reasons_as_text(response: Response) -> Response {
+    match response {
+        Response::Rejected(why) => Response::Rejected(why.into_text()),
+        Response::UploadFailed(why) => Response::UploadFailed(why.into_text()),
+        Response::Batch(all) => {
+            Response::Batch(all.into_iter().map(with_reasons_as_text).collect())
+        }
+        response => response,
     }
 }
 
@@ -208,11 +212,14 @@ impl Proposals {
         }
         let permit = self.in_flight.clone().try_acquire_owned().map_err(|_| MetaError::Busy)?;
 
-        let entry = CommandEntry {
+        let mut entry = CommandEntry {
             wall_ms: wall_ms(),
             client: forwarded.client,
             command: forwarded.command.clone(),
         };
+        if let Command::Batch { entries } = &mut entry.command {
+            entries.iter_mut().for_each(|inner| inner.wall_ms = entry.wall_ms);
+        }
         let bytes = codec::encode(&entry).len();
         if bytes > ENTRY_BYTES_MAX {
             return Err(MetaError::TooLong(bytes));

@@ -13,7 +13,7 @@ use vsd_base::{boxed, config::JournalMode, opaque_debug};
 use vsd_core_cluster::journal::{
     format::{FRAME_BYTES_TARGET, JournalEntry},
     position::{Divergence, LogPosition},
-    urgency::is_urgent,
+    urgency::is_urgent_in,
     writer::JournalSource,
 };
 use vsd_core_state::meta::{KvStore, TableError};
@@ -48,7 +48,7 @@ impl CommittedMetadata {
     /// Whether an entry after this index is urgent. One that the log no longer has may be.
     pub fn has_urgent_entry_after(&self, index: u64) -> bool {
         let lazy = self.applied_after(index).take_while(|entry| match &entry.payload {
-            EntryPayload::Normal(normal) => !is_urgent(&normal.command),
+            EntryPayload::Normal(normal) => !is_urgent_in(&self.state.view(), &normal.command),
             EntryPayload::Membership(_) => false,
             EntryPayload::Blank => true,
         });

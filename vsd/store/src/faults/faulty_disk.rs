@@ -154,6 +154,18 @@ impl<D: Disk<File = File> + 'static> Disk for FaultDisk<D> {
         self.real.write_at(file, parts, offset)
     }
 
+    fn read_cached_at(&self, file: &File, into: &mut [u8], offset: u64) -> bool {
+        // A faulty disk gets every read, so that tests meet its fault.
+        self.faults.current_fault() == DiskFault::default()
+            && self.real.read_cached_at(file, into, offset)
+    }
+
+    fn write_uncached_at(&self, file: &File, parts: &[&[u8]], offset: u64) -> io::Result<()> {
+        let bytes: u64 = parts.iter().map(|part| part.len() as u64).sum();
+        self.charge_blocks(self.apply_fault(), file, offset + bytes)?;
+        self.real.write_uncached_at(file, parts, offset)
+    }
+
     fn punch(&self, file: &File, offset: u64, bytes: u64) -> io::Result<()> {
         let fault = self.apply_fault();
         self.reclaim_blocks(fault, file, || self.real.punch(file, offset, bytes))

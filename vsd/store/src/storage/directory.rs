@@ -12,6 +12,7 @@
 
 use std::{
     fs, io,
+    ops::Range,
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
     sync::{
@@ -356,12 +357,12 @@ impl<D: Disk + 'static> Directory<D> {
     pub async fn get(&self, slot: ReadPermit, key: ChunkKey) -> Result<Bytes, ChunkReadError> {
         self.refuse_early_retry(&key)?;
 
-        let outcome = self.read(slot, move |reader| reader.get(&key)).await;
+        let outcome = match self.read_inline(|reader| reader.get_cached(&key)) {
+            Some(bytes) => Ok(bytes),
+            None => self.read(slot, move |reader| reader.get(&key)).await,
+        };
         match &outcome {
-            Ok(bytes) => {
-                self.counters.gets.fetch_add(1, Relaxed);
-                self.counters.get_bytes.fetch_add(bytes.len() as u64, Relaxed);
-            }
+            Ok(bytes) => self.count_get(bytes),
             Err(ChunkReadError::NotFound) => {}
             Err(error) => {
                 self.counters.gets_failed.fetch_add(1, Relaxed);
@@ -369,6 +370,27 @@ impl<D: Disk + 'static> Directory<D> {
             }
         }
         outcome
+    }
+
+    /// A range of a chunk, if the page cache has it and it matches its block CRCs.
+    pub(crate) fn get_cached_range(&self, key: &ChunkKey, range: Range<usize>) -> Option<Bytes> {
+        let bytes = self.read_inline(|reader| reader.get_cached_range(key, range))?;
+        self.count_get(&bytes);
+        Some(bytes)
+    }
+
+    /// Reads from the page cache on this thread. That may start the kernel's readahead, which can
+    /// block, so it is not tried while the disk is slow or may be spinning up.
+    fn read_inline(&self, read: impl FnOnce(&EngineReader<D>) -> Option<Bytes>) -> Option<Bytes> {
+        if self.is_slow() || self.may_spin_up() || self.is_lost() {
+            return None;
+        }
+        read(&self.reader).inspect(|_| self.calls.note_use())
+    }
+
+    fn count_get(&self, bytes: &Bytes) {
+        self.counters.gets.fetch_add(1, Relaxed);
+        self.counters.get_bytes.fetch_add(bytes.len() as u64, Relaxed);
     }
 
     /// Reads a chunk from the device and checks everything; its length in bytes.

@@ -3,13 +3,16 @@
 
 use std::{
     fs::{self, File, OpenOptions},
-    io::{self, IoSlice},
+    io::{self, IoSlice, IoSliceMut},
     os::{
         fd::AsRawFd,
         unix::fs::{FileExt, MetadataExt, OpenOptionsExt, PermissionsExt},
     },
     path::{Path, PathBuf},
-    sync::OnceLock,
+    sync::{
+        OnceLock,
+        atomic::{AtomicBool, Ordering::Relaxed},
+    },
 };
 
 use nix::{
@@ -18,15 +21,20 @@ use nix::{
     libc,
     sys::{statvfs::fstatvfs, uio::pwritev},
 };
+use rustix::io::{ReadWriteFlags, preadv2};
+use vs_core::pool::transfer_buffer;
 use vsd_core_engine::storage::{Disk, DiskSpace};
 
-use super::file_system::Quirks;
+use super::file_system::{Quirks, suits_direct_writes};
 
 /// What `st_blocks` counts in, whatever the file system's own blocks are.
 pub(crate) const STAT_BLOCK_BYTES: u64 = 512;
 
 /// The mode of superblocks and of the metadata journal, which hold private videos and keys.
 const PRIVATE_MODE: u32 = 0o600;
+
+/// Shorter writes go through the page cache, where they merge with their neighbours.
+const DIRECT_BYTES_MIN: usize = 256 << 10;
 
 /// The disk that a chunk directory is served from: the directory itself, or a disk that wraps it.
 #[derive(Debug)]
@@ -83,6 +91,14 @@ impl Disk for RealDisk {
         self.0.write_at(file, parts, offset)
     }
 
+    fn read_cached_at(&self, file: &File, into: &mut [u8], offset: u64) -> bool {
+        self.0.read_cached_at(file, into, offset)
+    }
+
+    fn write_uncached_at(&self, file: &File, parts: &[&[u8]], offset: u64) -> io::Result<()> {
+        self.0.write_uncached_at(file, parts, offset)
+    }
+
     fn punch(&self, file: &File, offset: u64, bytes: u64) -> io::Result<()> {
         self.0.punch(file, offset, bytes)
     }
@@ -121,12 +137,20 @@ pub(crate) struct LocalDir {
     /// The directory itself, where it is not locked.
     directory: OnceLock<File>,
     quirks: Quirks,
+    /// Cleared when the file system refuses a direct write.
+    writes_directly: AtomicBool,
 }
 
 impl LocalDir {
     /// Uses an existing directory. Either `lock` or the caller holds its lock.
     pub(crate) fn new(path: &Path, lock: Option<Flock<File>>) -> Self {
-        Self { path: path.to_owned(), lock, directory: OnceLock::new(), quirks: Quirks::of(path) }
+        Self {
+            path: path.to_owned(),
+            lock,
+            directory: OnceLock::new(),
+            quirks: Quirks::of(path),
+            writes_directly: AtomicBool::new(suits_direct_writes(path)),
+        }
     }
 
     /// Where a full disk would show only at fsync, every write is synced: the engine takes a failed
@@ -156,6 +180,22 @@ impl LocalDir {
     fn at(&self, name: &str) -> io::Result<PathBuf> {
         Ok(PathBuf::from(format!("/proc/self/fd/{}", self.directory()?.as_raw_fd())).join(name))
     }
+}
+
+/// Writes whole blocks with `O_DIRECT`. They are durable only after a sync, like any others.
+fn write_directly(file: &File, parts: &[&[u8]], offset: u64) -> io::Result<()> {
+    // The flag would also apply to the readers of `file`, so the write has a descriptor of its own.
+    let path = format!("/proc/self/fd/{}", file.as_raw_fd());
+    let direct = OpenOptions::new().write(true).custom_flags(libc::O_DIRECT).open(path)?;
+
+    // The kernel needs aligned memory, which the buffers of the pool are.
+    let mut aligned = transfer_buffer(parts.iter().map(|part| part.len()).sum());
+    let mut filled = 0;
+    for part in parts {
+        aligned.as_mut()[filled..][..part.len()].copy_from_slice(part);
+        filled += part.len();
+    }
+    direct.write_all_at(aligned.as_ref(), offset)
 }
 
 /// Restricts a file that an earlier release has created.
@@ -212,6 +252,29 @@ impl Disk for LocalDir {
 
     fn read_at(&self, file: &File, into: &mut [u8], offset: u64) -> io::Result<()> {
         file.read_exact_at(into, offset)
+    }
+
+    fn read_cached_at(&self, file: &File, into: &mut [u8], offset: u64) -> bool {
+        let length = into.len();
+        preadv2(file, &mut [IoSliceMut::new(into)], offset, ReadWriteFlags::NOWAIT) == Ok(length)
+    }
+
+    fn write_uncached_at(&self, file: &File, parts: &[&[u8]], offset: u64) -> io::Result<()> {
+        let bytes: usize = parts.iter().map(|part| part.len()).sum();
+        if bytes < DIRECT_BYTES_MIN || !self.writes_directly.load(Relaxed) {
+            return self.write_at(file, parts, offset);
+        }
+
+        let Err(error) = write_directly(file, parts, offset) else { return Ok(()) };
+        match error.raw_os_error() {
+            // A disk that fails must be reported, and a buffered write would hide that until the sync.
+            Some(libc::EIO) => return Err(error),
+            Some(libc::EINVAL | libc::ENOENT | libc::EACCES) => {
+                self.writes_directly.store(false, Relaxed)
+            }
+            _ => {}
+        }
+        self.write_at(file, parts, offset)
     }
 
     fn write_at(&self, file: &File, parts: &[&[u8]], offset: u64) -> io::Result<()> {
@@ -396,6 +459,24 @@ mod tests {
 
         created.set_permissions(fs::Permissions::from_mode(0o644)).expect("changed");
         assert_eq!(mode_of(&disk.open("1.vsb").expect("opened")), 0o600);
+    }
+
+    #[test]
+    fn an_uncached_write_reads_back_even_if_it_cannot_be_direct() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let payload = Vec::from_iter((0..251).cycle().take(DIRECT_BYTES_MIN - 3));
+
+        // No file system takes a direct write at the second offset.
+        for offset in [4096, 4097] {
+            let disk =
+                LocalDir { writes_directly: true.into(), ..LocalDir::new(folder.path(), None) };
+            let file = disk.create(&offset.to_string()).expect("created");
+            disk.write_uncached_at(&file, &[b"abc", &payload], offset).expect("written");
+
+            let mut read = vec![0; DIRECT_BYTES_MIN];
+            disk.read_at(&file, &mut read, offset).expect("read");
+            assert!(read == [b"abc", &payload[..]].concat(), "at {offset}");
+        }
     }
 
     /// ZFS and NFS cannot be mounted everywhere, so their quirks are set by hand.

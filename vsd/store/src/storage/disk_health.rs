@@ -203,6 +203,11 @@ impl InFlightCalls {
         self.begin_check()
     }
 
+    /// Records a read that is over already. Otherwise a busy disk would seem to be asleep.
+    pub(crate) fn note_use(&self) {
+        self.calls().used_at = Instant::now();
+    }
+
     /// Records a call as in flight until the result is dropped. For calls that the kernel serves
     /// from memory, which keep no disk awake.
     pub(crate) fn begin_check(self: &Arc<Self>) -> InFlightCall {

@@ -4,9 +4,10 @@
 //! | status | of a PUT | of a GET |
 //! |---|---|---|
 //! | 200, 201 | already durable; new and durable | the chunk |
+//! | 202 | it has `VS-Chain`, and the body has the [answers](super::relay) | |
 //! | 206, 416 | | a range of it; no byte of it is in the range |
 //! | 304, 412 | | the caller has it; `If-Match` names another |
-//! | 400 | not a chunk's path or not a number in a header `VS-…` | not a chunk's path |
+//! | 400 | not a chunk's path or an invalid header `VS-…` | not a chunk's path |
 //! | 403 | sent by a web page | |
 //! | 404 | | not stored here |
 //! | 408, 413 | the body took too long; over 2 MiB | |
@@ -39,8 +40,12 @@ use tokio::{
     sync::{OwnedSemaphorePermit, Semaphore},
     time::{Instant, timeout, timeout_at},
 };
-use vs_client::connect::chunk::{
-    ALL_STRIPES_HEADER, CRC_HEADER, FREES_SPACE_HEADER, INDEX_HEADER, NODE_HEADER, SPIN_UP_HEADER,
+use vs_client::connect::{
+    chain::{CHAIN_HEADER, parse_chain},
+    chunk::{
+        ALL_STRIPES_HEADER, CACHED_ON_HEADER, CRC_HEADER, FREES_SPACE_HEADER, INDEX_HEADER,
+        NODE_HEADER, SPIN_UP_HEADER,
+    },
 };
 use vs_core::{
     crc::Crc,
@@ -50,12 +55,14 @@ use vs_core::{
     limit::CHUNK_BYTES_MAX,
     pool::transfer_buffer,
 };
+use vsd_core_cluster::cluster::{PutError, PutOptions, chain::is_valid_chain};
 use vsd_core_engine::storage::{
-    ChunkReadError, InvalidChunk, Put, VerifiedChunk, WriteError, WriteOutcome,
+    ChunkReadError, InvalidChunk, Put, VerifiedChunk, WriteError, WriteHints, WriteOutcome,
 };
 
 use super::{
     conditional::{RequestedRange, requested_range, unmet_condition},
+    relay::{ChainSender, Relay},
     store::ChunkStore,
 };
 
@@ -106,17 +113,23 @@ struct Api {
     node: NodeId,
     store: Arc<ChunkStore>,
     assets: Arc<dyn AssetLookup>,
+    peers: Arc<dyn ChainSender>,
     put_memory: Arc<Semaphore>,
     get_memory: Arc<Semaphore>,
 }
 
 /// The routes of the chunk API. `node` is this node's id, which `VS-Node` is checked against.
-pub fn router(store: Arc<ChunkStore>, node: NodeId, assets: Arc<dyn AssetLookup>) -> Router {
+pub fn router(
+    store: Arc<ChunkStore>,
+    node: NodeId,
+    assets: Arc<dyn AssetLookup>,
+    peers: Arc<dyn ChainSender>,
+) -> Router {
     let put_memory = Arc::new(Semaphore::new(PUT_BYTES_MAX));
     let get_memory = Arc::new(Semaphore::new(GET_BYTES_MAX));
     Router::new()
         .route("/chunk/{asset}/{hash}", get(get_chunk).head(head_chunk).put(put_chunk))
-        .with_state(Api { node, store, assets, put_memory, get_memory })
+        .with_state(Api { node, store, assets, peers, put_memory, get_memory })
 }
 
 /// Why a request failed: the status, and a line for people.
@@ -149,19 +162,68 @@ async fn put_chunk(
             "chunks cannot be uploaded from a web page",
         ));
     }
-    let index = parse_number(&headers, INDEX_HEADER)?;
-    let frees_space = parse_number(&headers, FREES_SPACE_HEADER)? == Some(1_u64);
-    let crc = parse_number(&headers, CRC_HEADER)?.map(Crc);
+    let terms = parse_terms(&headers)?;
+    let chain = parse_next_nodes(&headers, api.node)?;
     check_node(&headers, api.node)?;
+    let share = reserve_memory(&api.put_memory, expected_bytes(&body)?).await?;
 
-    let _share = reserve_memory(&api.put_memory, expected_bytes(&body)?).await?;
-    let bytes = read_body(body).await?;
+    let Some(next) = chain else {
+        let bytes = read_body(body, |_| {}).await?;
+        return Ok(store_chunk(&api, asset, hash, bytes, terms).await?.into_response());
+    };
 
+    let relay = Relay::start(&*api.peers, next, asset, hash, body.size_hint().exact(), terms);
+    let bytes = read_body(body, |slice| relay.pass_on(slice)).await?;
+    let own = api.node;
+    let stored = async move {
+        let stored = store_chunk(&api, asset, hash, bytes, terms).await;
+
+        // A slow node further down the chain must not keep other chunks from this one.
+        drop(share);
+        match stored {
+            Ok(_) => Ok(()),
+            Err(HttpError(StatusCode::INSUFFICIENT_STORAGE, why)) => Err(PutError::Full(why)),
+            Err(HttpError(_, why)) => Err(PutError::Failed(why)),
+        }
+    };
+    Ok((StatusCode::ACCEPTED, relay.into_body(own, stored)).into_response())
+}
+
+/// What the headers of a PUT say of its chunk. A log index of 0 protects nothing from garbage collection.
+fn parse_terms(headers: &HeaderMap) -> Result<PutOptions, HttpError> {
+    Ok(PutOptions {
+        frees_space: parse_number(headers, FREES_SPACE_HEADER)? == Some(1_u64),
+        crc: parse_number(headers, CRC_HEADER)?.map(Crc),
+        cached_on: parse_number(headers, CACHED_ON_HEADER)?.map(NodeId),
+        ..PutOptions::at_index(parse_number(headers, INDEX_HEADER)?.unwrap_or(0))
+    })
+}
+
+/// The nodes that a PUT is to be passed on to; `None` if it is no part of a chain.
+fn parse_next_nodes(headers: &HeaderMap, own: NodeId) -> Result<Option<Vec<NodeId>>, HttpError> {
+    let Some(header) = headers.get(CHAIN_HEADER) else { return Ok(None) };
+    match header.to_str().ok().and_then(parse_chain) {
+        Some(next) if is_valid_chain(own, &next) => Ok(Some(next)),
+        _ => Err(HttpError::new(
+            StatusCode::BAD_REQUEST,
+            format!("{CHAIN_HEADER} is not a short list of other nodes"),
+        )),
+    }
+}
+
+/// Checks a chunk and stores it durably.
+async fn store_chunk(
+    api: &Api,
+    asset: AssetId,
+    hash: ChunkHash,
+    bytes: Bytes,
+    terms: PutOptions,
+) -> Result<StatusCode, HttpError> {
     // Whoever sends a checksum could store any bytes under any name. So it counts only where no
     // reader trusts that name yet, and never for bytes that would replace a copy (SEC-1).
     let is_first_write =
         api.assets.is_uploading(asset) && api.store.chunk_bytes(asset, hash).is_none();
-    let crc = crc.filter(|_| is_first_write);
+    let crc = if is_first_write { terms.crc } else { None };
     let verified =
         tokio::task::spawn_blocking(move || VerifiedChunk::receive(bytes, hash, crc)).await;
     let chunk = verified
@@ -175,12 +237,13 @@ async fn put_chunk(
 
     // The index is recorded before the PUT is queued, so that garbage collection does not delete a
     // replica that the sender counts on.
-    if let Some(index) = index {
-        api.store.record_sender_index(asset, index);
-    }
-    match api.store.put(Put { asset, chunk, frees_space }).await {
-        Ok(WriteOutcome::Created) => Ok(StatusCode::CREATED.into_response()),
-        Ok(_) => Ok(StatusCode::OK.into_response()),
+    api.store.record_sender_index(asset, terms.log_index);
+
+    let bypasses_cache = terms.cached_on.is_some_and(|node| node != api.node);
+    let hints = WriteHints { bypasses_cache, ..WriteHints::default() };
+    match api.store.put(Put { asset, chunk, frees_space: terms.frees_space, hints }).await {
+        Ok(WriteOutcome::Created) => Ok(StatusCode::CREATED),
+        Ok(_) => Ok(StatusCode::OK),
         Err(error) => {
             let status = match error {
                 WriteError::Full => StatusCode::INSUFFICIENT_STORAGE,
@@ -379,8 +442,8 @@ async fn reserve_memory(
     acquired.ok().and_then(Result::ok).ok_or_else(busy)
 }
 
-/// Reads a body that is no longer than a chunk.
-async fn read_body(mut body: Body) -> Result<Bytes, HttpError> {
+/// Reads a body that is no longer than a chunk. `on_slice` gets its bytes as they arrive.
+async fn read_body(mut body: Body, mut on_slice: impl FnMut(Bytes)) -> Result<Bytes, HttpError> {
     let deadline = Instant::now() + BODY_DEADLINE;
     let mut buffer = transfer_buffer(expected_bytes(&body)?);
     let mut length = 0;
@@ -397,6 +460,7 @@ async fn read_body(mut body: Body) -> Result<Bytes, HttpError> {
         let room = buffer.as_mut().get_mut(length..length + data.len()).ok_or_else(too_long)?;
         room.copy_from_slice(&data);
         length += data.len();
+        on_slice(data);
     }
 }
 

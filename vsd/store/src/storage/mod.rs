@@ -22,6 +22,7 @@ pub mod key_file;
 pub(crate) mod metrics;
 pub(crate) mod queue;
 mod read_backoff;
+pub mod relay;
 pub mod reserve;
 pub mod sorting;
 pub mod store;

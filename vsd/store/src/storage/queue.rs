@@ -3,6 +3,7 @@
 use std::{
     collections::VecDeque,
     sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError},
+    time::Duration,
 };
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
@@ -17,6 +18,9 @@ use super::gc_fence::SharedGcFence;
 
 /// Requests that wait for the writer. Their senders bound the bytes.
 const QUEUE_MAX: usize = 1024;
+
+/// How long chunks wait for those that were announced to follow them.
+const LINGER: Duration = Duration::from_millis(250);
 
 /// Where the result of a change goes.
 type ReplySender<T = WriteOutcome> = oneshot::Sender<Result<T, WriteError>>;
@@ -97,10 +101,15 @@ pub(crate) struct WriteQueue<D: Disk> {
     waiting: Mutex<QueueState<D>>,
     arrived: Condvar,
     slots: Arc<Semaphore>,
+    linger: Duration,
 }
 
 impl<D: Disk> WriteQueue<D> {
     pub(crate) fn new() -> Arc<Self> {
+        Self::with_linger(LINGER)
+    }
+
+    fn with_linger(linger: Duration) -> Arc<Self> {
         let waiting = Mutex::new(QueueState {
             requests: VecDeque::new(),
             closed: false,
@@ -110,6 +119,7 @@ impl<D: Disk> WriteQueue<D> {
             waiting,
             arrived: Condvar::new(),
             slots: Arc::new(Semaphore::new(QUEUE_MAX)),
+            linger,
         })
     }
 
@@ -154,10 +164,16 @@ impl<D: Disk> WriteQueue<D> {
     pub(crate) fn next_job(&self) -> Option<WriterJob<D>> {
         let mut waiting = self.waiting();
         loop {
+            if waiting.expects_more() {
+                let lingered =
+                    self.arrived.wait_timeout_while(waiting, self.linger, |it| it.expects_more());
+                waiting = lingered.unwrap_or_else(PoisonError::into_inner).0;
+            }
             if std::mem::take(&mut waiting.needs_rescue) {
                 return Some(WriterJob::Rescue);
             }
             waiting.requests.retain(|(request, _)| !request.is_abandoned());
+
             match waiting.requests.pop_front() {
                 Some((WriteRequest::Retire(emptied, answer), _)) => {
                     return Some(WriterJob::Retire(emptied, answer));
@@ -183,6 +199,21 @@ impl<D: Disk> WriteQueue<D> {
 }
 
 impl<D: Disk> QueueState<D> {
+    /// Whether all that waits has announced further chunks, and one fsync has room for those.
+    fn expects_more(&self) -> bool {
+        let mut bytes = 0;
+        for (request, _) in &self.requests {
+            match request {
+                WriteRequest::Write(op, _) if op.hints().is_more_coming => {
+                    bytes += op.payload_bytes()
+                }
+                _ => return false,
+            }
+        }
+        let has_room = bytes + CHUNK_BYTES_MAX <= BATCH_BYTES_MAX;
+        !self.requests.is_empty() && has_room && !self.closed && !self.needs_rescue
+    }
+
     /// The first change and those right behind it that may share its fsync.
     fn group(&mut self, first: WriteOp, answer: ReplySender) -> WriterJob<D> {
         let mut bytes = first.payload_bytes();
@@ -220,5 +251,56 @@ impl<D: Disk> QueueState<D> {
             answers.push(answer);
         }
         WriterJob::Deletes(deletes, answers)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::thread;
+
+    use bytes::Bytes;
+    use futures::executor::block_on;
+    use vsd_core_engine::{
+        storage::{Put, WriteHints},
+        testing::disk::{SimDisk, put},
+    };
+
+    use super::*;
+
+    const NEVER: Duration = Duration::from_secs(3_600);
+
+    type Reply = oneshot::Receiver<Result<WriteOutcome, WriteError>>;
+
+    fn push(queue: &WriteQueue<SimDisk>, is_more_coming: bool) -> Reply {
+        let hints = WriteHints { is_more_coming, ..WriteHints::default() };
+        let op = Put { hints, ..put(1, Bytes::from_static(b"chunk")) }.into();
+        let (sender, reply) = oneshot::channel();
+        block_on(queue.push(WriteRequest::Write(op, sender))).expect("the queue is open");
+        reply
+    }
+
+    fn next_group_size(queue: &WriteQueue<SimDisk>) -> usize {
+        let Some(WriterJob::Group(ops, _)) = queue.next_job() else { panic!("no group") };
+        ops.len()
+    }
+
+    #[test]
+    fn announced_chunks_share_the_fsync_of_the_last_one() {
+        let queue = WriteQueue::with_linger(NEVER);
+        let _first = push(&queue, true);
+
+        thread::scope(|scope| {
+            let writer = scope.spawn(|| next_group_size(&queue));
+            thread::sleep(Duration::from_millis(20));
+            let _others = [push(&queue, true), push(&queue, false)];
+            assert_eq!(writer.join().expect("no panic"), 3);
+        });
+    }
+
+    #[test]
+    fn a_chunk_is_written_although_the_announced_one_never_comes() {
+        let queue = WriteQueue::with_linger(Duration::from_millis(1));
+        let _reply = push(&queue, true);
+        assert_eq!(next_group_size(&queue), 1);
     }
 }

@@ -11,7 +11,7 @@ use std::{
     cmp::Reverse,
     collections::{BTreeMap, BTreeSet},
     fs, io,
-    ops::RangeInclusive,
+    ops::{Range, RangeInclusive},
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
     sync::{
@@ -334,6 +334,26 @@ impl<D: Disk + 'static> ChunkStore<D> {
             }
             () = dir.wait_for_stall() => None,
         }
+    }
+
+    /// A range of a chunk for this node's own use, if that needs no access to a disk (INT-1).
+    pub fn read_cached_range(
+        &self,
+        asset: AssetId,
+        hash: ChunkHash,
+        range: Range<usize>,
+    ) -> Option<Bytes> {
+        let key = ChunkKey { hash, asset };
+        let dir = *self.dirs_with(&key).first()?;
+        if dir.reader().is_known_damaged(&key) {
+            return None;
+        }
+
+        let bytes = dir.get_cached_range(&key, range)?;
+        if let Some(heat) = self.heat.get() {
+            lock(heat).record_read(key);
+        }
+        Some(bytes)
     }
 
     /// The bytes of a chunk as they were written.

@@ -14,13 +14,17 @@ use axum::{
 use bytes::Bytes;
 use http_body_util::BodyExt;
 use tower::ServiceExt;
+use vs_client::connect::chain::ChainBody;
 use vs_core::{
     hash::Hash,
-    id::{AssetId, DirId},
+    id::{AssetId, DirId, NodeId},
     limit::CHUNK_BYTES_MAX,
 };
 use vsd_base::metrics::Metrics;
-use vsd_core_engine::storage::{EngineConfig, ReadOnlyReason, VerifiedChunk, WriteOutcome};
+use vsd_core_cluster::cluster::{PutError, PutOptions, chain::ChainAnswers};
+use vsd_core_engine::storage::{
+    ChunkKey, EngineConfig, ReadOnlyReason, VerifiedChunk, WriteOutcome,
+};
 
 use super::{
     directory::{DirLimits, Directory},
@@ -37,7 +41,25 @@ fn open(path: &Path, config: EngineConfig) -> (Arc<ChunkStore>, Router) {
     let dir = Directory::open(RealDisk::new(path, None), path, config, DirLimits::new(85))
         .expect("opens");
     let store = Arc::new(ChunkStore::new(vec![dir], vec![]).expect("a thread"));
-    (Arc::clone(&store), router(store, vs_core::id::NodeId(1), Arc::new(NothingDerived)))
+    (Arc::clone(&store), router(store, NodeId(1), Arc::new(NothingDerived), Arc::new(FullPeers)))
+}
+
+/// Other nodes, all of which are full.
+#[derive(Debug)]
+struct FullPeers;
+
+impl super::relay::ChainSender for FullPeers {
+    fn pass_on(
+        &self,
+        chain: Vec<NodeId>,
+        _: AssetId,
+        _: Hash,
+        _: ChainBody,
+        _: PutOptions,
+    ) -> ChainAnswers<'static> {
+        let full = |node| (node, Err(PutError::Full(String::new())));
+        Box::pin(futures::stream::iter(chain.into_iter().map(full)))
+    }
 }
 
 #[derive(Debug)]
@@ -97,6 +119,70 @@ async fn get(router: &Router, uri: &str, headers: &[(&str, &str)]) -> Answer {
 
 fn uri(bytes: &[u8]) -> String {
     format!("/chunk/7/{}", Hash::of(bytes))
+}
+
+/// The lines of the response to a PUT that is to be passed on to these nodes, sorted.
+async fn put_in_chain(router: &Router, uri: &str, next: &str) -> Result<Vec<String>, StatusCode> {
+    let answer = send(router, Method::PUT, uri, &[("vs-chain", next)], "chunk").await;
+    if answer.status != StatusCode::ACCEPTED {
+        return Err(answer.status);
+    }
+    let mut lines =
+        Vec::from_iter(String::from_utf8_lossy(&answer.body).lines().map(str::to_owned));
+    lines.sort();
+    Ok(lines)
+}
+
+#[tokio::test]
+async fn each_answer_of_a_chain_names_its_node() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let (_store, router) = open(dir.path(), config());
+
+    let lines = put_in_chain(&router, &uri(b"chunk"), "3,2").await.expect("it is accepted");
+    assert_eq!(lines, ["1 durable", "2 full", "3 full"]);
+    assert_eq!(get(&router, &uri(b"chunk"), &[]).await.body, "chunk");
+
+    let lines = put_in_chain(&router, &uri(b"another"), "").await.expect("it is accepted");
+    assert_eq!(lines, ["1 failed"]);
+}
+
+#[tokio::test]
+async fn an_invalid_chain_is_refused() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let (_store, router) = open(dir.path(), config());
+
+    for next in ["2,1", "2,2", "2,3,4,5,6", "127.0.0.1:7400", "2,,3"] {
+        let refused = put_in_chain(&router, &uri(b"chunk"), next).await;
+        assert_eq!(refused, Err(StatusCode::BAD_REQUEST), "{next}");
+    }
+}
+
+#[tokio::test]
+async fn a_range_is_served_from_the_page_cache_only_if_its_blocks_are_intact() {
+    const BLOCK_BYTES: usize = CHUNK_BYTES_MAX / 8;
+
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let (store, router) = open(dir.path(), config());
+    let bytes = Vec::from_iter((0..251).cycle().take(CHUNK_BYTES_MAX));
+    assert_eq!(put(&router, &uri(&bytes), bytes.clone()).await, StatusCode::CREATED);
+    let key = ChunkKey { asset: AssetId(7), hash: Hash::of(&bytes) };
+    let read = |range| store.read_cached_range(key.asset, key.hash, range);
+
+    // Some file systems, such as tmpfs, have no reads that do not wait.
+    if read(0..CHUNK_BYTES_MAX).is_none() {
+        return assert_eq!(read(0..10), None);
+    }
+
+    let location = store.dirs()[0].reader().locate(&key).expect("it is stored");
+    let superblock = dir.path().join(format!("{:08}.vsb", location.superblock));
+    let file = std::fs::File::options().write(true).open(superblock).expect("it exists");
+    let in_second_block = location.offset + 3 * BLOCK_BYTES as u64 / 2;
+    file.write_all_at(&[0xff], in_second_block).expect("damaged");
+
+    let behind = 2 * BLOCK_BYTES + 5..3 * BLOCK_BYTES + 5;
+    assert!(read(behind.clone()).is_some_and(|read| read == bytes[behind]));
+    assert_eq!(read(BLOCK_BYTES..BLOCK_BYTES + 10), None);
+    assert_eq!(get(&router, &uri(&bytes), &[]).await.status, StatusCode::INTERNAL_SERVER_ERROR);
 }
 
 #[tokio::test]

@@ -37,7 +37,10 @@ use vsd_core_state::{
     timing::Timing,
 };
 
-use super::view::{ClusterView, FullNodeReport};
+use super::{
+    chain::ChainAnswers,
+    view::{ClusterView, FullNodeReport},
+};
 
 /// The kind of work that wrote a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -231,13 +234,18 @@ pub struct PutOptions {
     /// What the node checks in place of the SHA-256. Only an upload's first write has one: after
     /// any other write a source may be deleted.
     pub crc: Option<Crc>,
+    /// The node that readers ask first. All others may keep the chunk out of their page cache.
+    pub cached_on: Option<NodeId>,
+    /// Further chunks follow at once, and may share an fsync with this one. It counts only for the sender's own copy, because the
+    /// last chunk may overtake others on the network.
+    pub is_more_coming: bool,
 }
 
 impl PutOptions {
     /// The terms of an ordinary chunk.
     #[must_use]
     pub fn at_index(log_index: u64) -> Self {
-        Self { log_index, frees_space: false, crc: None }
+        Self { log_index, frees_space: false, crc: None, cached_on: None, is_more_coming: false }
     }
 }
 
@@ -350,6 +358,18 @@ pub trait NodeHost: ChunkSource {
         terms: PutOptions,
         within: Duration,
     ) -> impl Future<Output = Result<(), PutError>> + Send;
+
+    /// Sends a chunk to the first node of a [chain](super::chain), which passes it on. It is durable
+    /// on each node that answers `Ok`. The answers end after `within`.
+    fn put_chain(
+        &self,
+        chain: Vec<NodeId>,
+        asset: AssetId,
+        chunk: ChunkHash,
+        bytes: Bytes,
+        terms: PutOptions,
+        within: Duration,
+    ) -> ChainAnswers<'_>;
 
     /// A chunk from this node's own disks, checked by its CRC-32C (INT-1); `None` if they have no
     /// intact copy.

@@ -1,6 +1,7 @@
 //! The other nodes: who is up, the cluster view, the trait that does I/O, and writing a group with
 //! quorum and handoff.
 
+pub mod chain;
 pub mod health;
 pub mod io;
 pub mod read;

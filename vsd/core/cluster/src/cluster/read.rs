@@ -15,12 +15,12 @@ use vs_core::{
         chunk_list::{ChunkList, ListedChunk},
         gather::read_group,
     },
-    state::NodeState,
+    state::{NodeState, ReplicaState},
     sync::lock,
 };
 use vsd_core_state::meta::View;
 
-use super::io::{MetaState, NodeHost, Unavailable};
+use super::io::{ChunkQuery, MetaState, NodeHost, Unavailable};
 
 /// The layouts and the nodes that the chunks of an asset are read from.
 #[derive(Debug)]
@@ -73,6 +73,33 @@ impl<'a, N: NodeHost> ChunkReader<'a, N> {
         let silent = got.unavailable.iter().filter(|node| !unavailable.contains(node));
         lock(&self.unavailable).extend(silent);
         Ok(got.members?.pop().unwrap_or_default())
+    }
+
+    /// Checks that this node has those of the chunks that the layout places here, which reads no disk. It
+    /// reads any other of them from wherever it is.
+    ///
+    /// # Errors
+    /// When such a chunk is nowhere.
+    pub async fn confirm_own_replicas(&self, lists: &[ChunkList]) -> Result<(), Failure> {
+        let own = self.node.node_id();
+        let Some(layout) = self.layouts.first() else { return Ok(()) };
+        let is_placed_here = |listed: &&ListedChunk| {
+            let (group, member) = listed.part.group_of(self.asset, self.scheme, &listed.chunk);
+            let nodes = layout.nodes_for(&group.key, group.width);
+            group.location_indexes(member).any(|location| nodes.get(location) == Some(&own))
+        };
+        let placed: Vec<_> =
+            lists.iter().flat_map(ChunkList::chunks).filter(is_placed_here).collect();
+
+        let query = ChunkQuery { node: own, asset: self.asset, log_index: 0, verify_data: false };
+        let hashes: Vec<_> = placed.iter().map(|listed| listed.chunk.hash).collect();
+        let states = self.node.query_chunks(query, &hashes).await;
+        for (listed, state) in placed.into_iter().zip(states) {
+            if state != ReplicaState::Stored {
+                self.read(listed).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Whether a node that is still a member is silent, or has not answered this reader.

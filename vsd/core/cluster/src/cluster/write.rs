@@ -7,6 +7,7 @@
 //! - Without failures each location gets one PUT, and no other node gets any.
 //! - A write fails only when too few locations and handoff nodes answer for a quorum.
 //! - No PUT is in flight after the write ends.
+//! - A node that a [chain](super::chain) does not answer for gets a PUT of its own.
 //!
 //! A handoff node is in the layout of the asset or in the current one, is up, not full and no
 //! location of the group: a location that is down may get its member from repair at any time.
@@ -18,9 +19,9 @@ use std::{cmp::Reverse, collections::BTreeSet, pin::pin, time::Duration};
 
 use bytes::Bytes;
 use futures::{
-    StreamExt,
-    future::{Either, select},
-    stream::FuturesUnordered,
+    FutureExt, StreamExt,
+    future::{Either, ready, select},
+    stream::{self, BoxStream, SelectAll},
 };
 use vs_core::{
     backoff::Backoff,
@@ -28,7 +29,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
     group::ChunkGroup,
-    hash::{ChunkHash, Hash},
+    hash::Hash,
     id::{AssetId, NodeId},
     layout::{DesiredState, Layout, Scheme},
     manifest::MisplacedReplica,
@@ -131,8 +132,17 @@ pub fn writable_scheme(
     })
 }
 
+/// What the first write of an upload's group has that other writes do not.
+#[derive(Clone, Copy, Debug)]
+pub struct FirstWrite<'a> {
+    /// The [checksum](PutOptions::crc) of each member, which the nodes check instead of its hash.
+    pub crcs: &'a [Crc],
+    /// See [`PutOptions::is_more_coming`].
+    pub is_more_coming: bool,
+}
+
 /// Stores a group according to `layout`, the layout of its asset. Returns the misplaced members
-/// once a quorum is durable. The nodes hash the members, unless these have [`crcs`](PutOptions::crc).
+/// once a quorum is durable. Only a first write uses a chain, which saves bandwidth and costs latency.
 ///
 /// # Errors
 /// When there is no quorum. Some members may still be stored.
@@ -141,7 +151,7 @@ pub async fn store_group<S: NodeHost>(
     asset: AssetId,
     group: &ChunkGroup,
     members: &[Bytes],
-    crcs: Option<&[Crc]>,
+    first_write: Option<FirstWrite<'_>>,
     layout: &Layout,
 ) -> Result<Vec<MisplacedReplica>, Failure> {
     let started = host.now();
@@ -150,18 +160,21 @@ pub async fn store_group<S: NodeHost>(
     // If the current layout cannot be read, the write goes on with fewer handoff nodes.
     let current = host.layouts().current(&host.local_state().view()).ok().flatten();
     let mut write = GroupWrite::new(group.clone(), layout, current.as_deref().unwrap_or(layout));
-    let mut in_flight = FuturesUnordered::new();
+    let first_location = write.locations.first().copied();
+    let sender = GroupSender { host, asset, group, members, first_write, first_location };
+
+    let mut in_flight = SelectAll::new();
+    if first_write.is_some() {
+        let cluster = host.cluster_view();
+        let chain = write.begin_chain(host.node_id(), |node| cluster.target_state(node));
+        in_flight.extend(chain.map(|chain| sender.put_chain(chain)));
+    }
 
     loop {
         let cluster = host.cluster_view();
         let until = match write.next(elapsed(), |node| cluster.target_state(node)) {
             WriteStep::Wait { puts, until } => {
-                let put = |MemberPut { node, member }| {
-                    let hash = group.members[member].hash;
-                    let crc = crcs.map(|crcs| crcs[member]);
-                    put_on(host, node, asset, hash, members[member].clone(), crc)
-                };
-                in_flight.extend(puts.into_iter().map(put));
+                in_flight.extend(puts.into_iter().map(|put| sender.put(put)));
                 until
             }
             WriteStep::Stored { misplaced } => return Ok(misplaced),
@@ -172,33 +185,76 @@ pub async fn store_group<S: NodeHost>(
         let sleep = pin!(host.sleep(until.saturating_sub(elapsed()).min(POLL_INTERVAL)));
         if in_flight.is_empty() {
             sleep.await;
-        } else if let Either::Left((Some((node, answer)), _)) =
-            select(in_flight.next(), sleep).await
-        {
-            write.on_answer(node, answer, elapsed());
+        } else if let Either::Left((Some(event), _)) = select(in_flight.next(), sleep).await {
+            match event {
+                PutEvent::Answered(node, answer) => write.on_answer(node, answer, elapsed()),
+                PutEvent::ChainAnswered(node, answer) => {
+                    write.on_chain_answer(node, answer, elapsed())
+                }
+                PutEvent::ChainEnded => write.on_chain_end(),
+            }
         }
     }
 }
 
-async fn put_on<S: NodeHost>(
-    host: &S,
-    node: NodeId,
+/// What the PUTs of a group report.
+enum PutEvent {
+    Answered(NodeId, PutOutcome),
+    ChainAnswered(NodeId, PutOutcome),
+    ChainEnded,
+}
+
+/// Sends the members of one group.
+struct GroupSender<'a, S> {
+    host: &'a S,
     asset: AssetId,
-    chunk: ChunkHash,
-    bytes: Bytes,
-    crc: Option<Crc>,
-) -> (NodeId, PutOutcome) {
-    let index = match index_now(host) {
-        Ok(index) => index,
-        Err(error) => return (node, PutOutcome::Failed(error.to_string())),
-    };
-    let terms = PutOptions { crc, ..PutOptions::at_index(index) };
-    let answer = match host.put_chunk(node, asset, chunk, bytes, terms, PUT_TIMEOUT).await {
-        Ok(()) => PutOutcome::Durable,
-        Err(PutError::Full(_)) => PutOutcome::Full,
-        Err(PutError::Failed(why)) => PutOutcome::Failed(why),
-    };
-    (node, answer)
+    group: &'a ChunkGroup,
+    members: &'a [Bytes],
+    first_write: Option<FirstWrite<'a>>,
+    /// The node that readers ask first for a replicated chunk.
+    first_location: Option<NodeId>,
+}
+
+impl<S: NodeHost> GroupSender<'_, S> {
+    fn put(&self, MemberPut { node, member }: MemberPut) -> BoxStream<'_, PutEvent> {
+        let putting = async move {
+            let terms =
+                self.options(member).map_err(|error| PutError::Failed(error.to_string()))?;
+            let hash = self.group.members[member].hash;
+            let bytes = self.members[member].clone();
+            self.host.put_chunk(node, self.asset, hash, bytes, terms, PUT_TIMEOUT).await
+        };
+        putting.map(move |result| PutEvent::Answered(node, result.into())).into_stream().boxed()
+    }
+
+    fn put_chain(&self, chain: Vec<NodeId>) -> BoxStream<'_, PutEvent> {
+        let ended = stream::once(ready(PutEvent::ChainEnded));
+        // The PUTs that follow a chain without answers report the error.
+        let Ok(terms) = self.options(0) else { return ended.boxed() };
+
+        let hash = self.group.members[0].hash;
+        let bytes = self.members[0].clone();
+        let answers = self.host.put_chain(chain, self.asset, hash, bytes, terms, PUT_TIMEOUT);
+        answers
+            .map(|(node, result)| PutEvent::ChainAnswered(node, result.into()))
+            .chain(ended)
+            .boxed()
+    }
+
+    fn options(&self, member: usize) -> Result<PutOptions, TableError> {
+        let mut options = PutOptions::at_index(index_now(self.host)?);
+        let Some(first_write) = self.first_write else { return Ok(options) };
+
+        options.crc = Some(first_write.crcs[member]);
+        options.is_more_coming = first_write.is_more_coming;
+
+        // The data of a stripe has one copy, and its parity is not read.
+        let is_only_copy = self.group.is_stripe() && member < self.group.data_count;
+        if !is_only_copy {
+            options.cached_on = self.first_location;
+        }
+        Ok(options)
+    }
 }
 
 /// The log index that this node has applied: garbage collection on the receiver checks it.
@@ -221,6 +277,9 @@ pub const HANDOFF_DELAY: Duration = Duration::from_secs(1);
 pub const HANDOFF_DELAY_SILENT: Duration = Duration::from_millis(300);
 /// The timeout of a PUT to a silent node while the write has no quorum.
 pub const PUT_TIMEOUT_SILENT: Duration = Duration::from_secs(5);
+/// How long a write without a quorum waits for a chain whose nodes are up. That is enough for six
+/// chunks at a time over 20 Mbit/s.
+pub const CHAIN_TIMEOUT: Duration = Duration::from_secs(6);
 /// How long a write may take after its quorum.
 pub const STRAGGLER_MAX: Duration = Duration::from_secs(10);
 
@@ -241,6 +300,16 @@ pub enum PutOutcome {
     Full,
     /// The node refused or did not answer, and may have the member.
     Failed(String),
+}
+
+impl From<Result<(), PutError>> for PutOutcome {
+    fn from(result: Result<(), PutError>) -> Self {
+        match result {
+            Ok(()) => Self::Durable,
+            Err(PutError::Full(_)) => Self::Full,
+            Err(PutError::Failed(why)) => Self::Failed(why),
+        }
+    }
 }
 
 /// The next step.
@@ -326,6 +395,8 @@ struct PutAttempt {
     place: usize,
     started: Duration,
     answer: Option<PutOutcome>,
+    /// Whether only the chain has sent it so far.
+    is_chained: bool,
 }
 
 impl PutAttempt {
@@ -343,6 +414,8 @@ pub struct GroupWrite {
     quorum: usize,
     attempts: Vec<PutAttempt>,
     quorum_at: Option<Duration>,
+    /// The nodes of the chain in their order, until it has ended.
+    chain: Vec<NodeId>,
 }
 
 impl GroupWrite {
@@ -363,12 +436,95 @@ impl GroupWrite {
         // A write needs no more nodes than a new upload would. Otherwise it would wait for a node
         // that has left the layout.
         let quorum = group.write_quorum(layout.width().min(current.width()));
-        Self { group, locations, handoff_candidates, quorum, attempts: Vec::new(), quorum_at: None }
+        Self {
+            group,
+            locations,
+            handoff_candidates,
+            quorum,
+            attempts: Vec::new(),
+            quorum_at: None,
+            chain: Vec::new(),
+        }
     }
 
     #[must_use]
     pub fn group(&self) -> &ChunkGroup {
         &self.group
+    }
+
+    /// Starts a chain through the locations that are up, except the `writer` itself, and returns its
+    /// nodes. `None` if it would save nothing. It must be called before the first step.
+    pub fn begin_chain(
+        &mut self,
+        writer: NodeId,
+        state_of: impl Fn(NodeId) -> NodeState,
+    ) -> Option<Vec<NodeId>> {
+        let mut places = Vec::from_iter(self.locations.iter().copied().enumerate());
+        places.retain(|(_, node)| *node != writer && state_of(*node) == NodeState::Up);
+        if self.group.is_stripe() || places.len() < 2 {
+            return None;
+        }
+
+        // The nodes take turns as the first, so that they share the work of passing chunks on.
+        let first = usize::from(self.group.key.0[31]) % places.len();
+        places.rotate_left(first);
+        for (place, node) in places {
+            let started = Duration::ZERO;
+            self.attempts.push(PutAttempt { node, place, started, answer: None, is_chained: true });
+            self.chain.push(node);
+        }
+        Some(self.chain.clone())
+    }
+
+    /// Records what a node has answered through the chain. A failure may be that of the chain, so
+    /// the node then gets a PUT of its own.
+    pub fn on_chain_answer(&mut self, node: NodeId, answer: PutOutcome, now: Duration) {
+        if !self.chain.contains(&node) {
+            return;
+        }
+        match answer {
+            PutOutcome::Durable | PutOutcome::Full => self.on_answer(node, answer, now),
+            PutOutcome::Failed(_) => self.forget_chained(|other| other == node),
+        }
+    }
+
+    /// The chain sends no further answers.
+    pub fn on_chain_end(&mut self) {
+        self.chain.clear();
+        self.forget_chained(|_| true);
+    }
+
+    /// Treats these nodes of the chain as if nothing had been sent to them, unless they have answered.
+    fn forget_chained(&mut self, is_selected: impl Fn(NodeId) -> bool) {
+        self.attempts.retain(|it| !(it.is_chained && it.answer.is_none() && is_selected(it.node)));
+    }
+
+    /// Returns a PUT for each node that the chain is late for, or reaches only through a silent node.
+    /// Until then, a first node that hangs keeps the chunk from all others.
+    fn bypass_chain(
+        &mut self,
+        now: Duration,
+        state_of: &impl Fn(NodeId) -> NodeState,
+    ) -> Vec<MemberPut> {
+        let is_late = now >= self.chain_deadline();
+        let first_silent = self.chain.iter().position(|node| state_of(*node).is_silent());
+        let cut_off = first_silent.map_or(&[][..], |at| &self.chain[at + 1..]);
+
+        let mut puts = Vec::new();
+        for attempt in self.attempts.iter_mut().filter(|it| it.is_chained && it.answer.is_none()) {
+            // The first node has got the chunk from the writer itself.
+            let is_first = self.chain.first() == Some(&attempt.node);
+            if !is_first && (is_late || cut_off.contains(&attempt.node)) {
+                attempt.is_chained = false;
+                attempt.started = now;
+                puts.push(MemberPut { node: attempt.node, member: 0 });
+            }
+        }
+        puts
+    }
+
+    fn chain_deadline(&self) -> Duration {
+        self.quorum_at.map_or(CHAIN_TIMEOUT, |at| CHAIN_TIMEOUT.min(at + HANDOFF_DELAY))
     }
 
     /// Records the answer of a node to its last PUT.
@@ -392,7 +548,7 @@ impl GroupWrite {
         let puts = if self.quorum_at.is_some_and(|at| now >= at + STRAGGLER_MAX) {
             Vec::new()
         } else {
-            self.begin(now, &state_of)
+            [self.bypass_chain(now, &state_of), self.begin(now, &state_of)].concat()
         };
 
         // The write ends when no PUT that still matters has a deadline ahead.
@@ -434,7 +590,13 @@ impl GroupWrite {
     }
 
     fn send(&mut self, place: usize, node: NodeId, now: Duration) -> MemberPut {
-        self.attempts.push(PutAttempt { node, place, started: now, answer: None });
+        self.attempts.push(PutAttempt {
+            node,
+            place,
+            started: now,
+            answer: None,
+            is_chained: false,
+        });
         MemberPut { node, member: self.group.member_at(place) }
     }
 

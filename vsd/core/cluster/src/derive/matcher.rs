@@ -20,6 +20,9 @@ const KEY_BYTES: usize = size_of::<Key>();
 
 /// How far ahead of its cursor, and how far behind it, a source is searched.
 const REACH_BYTES: u64 = 256 << 10;
+/// How far ahead of its cursor a source after the first must be known. Those are audio, and all the video
+/// of that time waits in memory.
+const LATER_SOURCE_AHEAD_BYTES: u64 = 32 << 10;
 /// The table has the key at every such step of a source.
 const STEP_BYTES: u64 = 64;
 /// The table is about a quarter full, unless there are very many sources.
@@ -66,6 +69,8 @@ pub struct ChunkSearch {
 struct Source {
     window: Vec<u8>,
     window_start: u64,
+    /// The search waits until the window reaches so far beyond the cursor.
+    ahead_bytes_min: u64,
     /// Whether the window reaches the end of the track.
     has_ended: bool,
     cursor: u64,
@@ -121,9 +126,13 @@ impl Matcher {
     pub fn new(sources: usize, original_bytes: u64) -> Self {
         let original_bytes = usize::try_from(original_bytes).unwrap_or(usize::MAX);
         let slots = (sources * SLOTS_PER_SOURCE).min(original_bytes).min(SLOTS_MAX);
+        let source = |no| Source {
+            ahead_bytes_min: if no == 0 { REACH_BYTES } else { LATER_SOURCE_AHEAD_BYTES },
+            ..Source::default()
+        };
 
         Self {
-            sources: (0..sources).map(|_| Source::default()).collect(),
+            sources: (0..sources).map(source).collect(),
             table: vec![Slot::default(); slots.next_power_of_two()],
             cursor_filter: vec![0; CURSOR_FILTER_SLOTS],
         }
@@ -146,6 +155,12 @@ impl Matcher {
         source.window_start += dropped as u64;
         source.window.extend_from_slice(bytes);
         self.look_ahead(no);
+    }
+
+    /// The offset in a source before which hardly any further copy begins.
+    #[must_use]
+    pub fn passed_until(&self, no: usize) -> u64 {
+        self.sources[no].cursor.saturating_sub(REACH_BYTES)
     }
 
     /// A source has no more bytes.
@@ -274,7 +289,7 @@ impl Source {
     }
 
     fn is_hungry(&self) -> bool {
-        !self.has_ended && self.window_end() < self.cursor + REACH_BYTES
+        !self.has_ended && self.window_end() < self.cursor + self.ahead_bytes_min
     }
 
     /// Where an offset is in the window, if it is in it or at its end.

@@ -2,7 +2,7 @@
 //! it from the tracks. Uploads and the job that shrinks a library take the same three steps:
 //!
 //! 1. [`recipes`] walks the original once, and the caller stores the recipes as the track `rest`.
-//! 2. [`proof`] rebuilds the whole original from stored chunks, and compares it with the file.
+//! 2. [`proof`] rebuilds the whole original from the chunks of its tracks, and compares it with the file.
 //! 3. [`manifest`] describes the derived original, and the caller commits it.
 //!
 //! Invariant (DUR-3): only a [`proof::ProvenOriginal`] can become a derived track.
@@ -15,3 +15,4 @@ pub mod policy;
 pub mod proof;
 pub mod received;
 pub mod recipes;
+pub mod sources;

@@ -1,43 +1,38 @@
-//! Rebuilds a whole original from stored chunks, with the code that readers use, and shows that the
-//! result is the uploaded file.
+//! Rebuilds a whole original from the chunks of its tracks, with the code that readers use, and shows
+//! that the result is the uploaded file.
 //!
 //! There are two ways to show that. One hashes the result. The other is several times as fast: it
 //! compares the result with the spool, byte for byte, and its [checksums](super::received) with
 //! those that were taken when the file was hashed.
 //!
+//! The chunks and the recipes may come from memory, before they are stored. So the caller uses the
+//! result only once a quorum has acknowledged each chunk with its checksum, and the proof ends by
+//! reading the stored recipes back.
+//!
 //! The chunks of the original get their names here, from the rebuilt bytes.
 
-use std::{fmt, ops::Range};
+use std::fmt;
 
 use bytes::Bytes;
-use futures::{
-    FutureExt, StreamExt, TryStreamExt,
-    future::{BoxFuture, join, try_join},
-    stream,
-};
+use futures::future::join;
 use vs_core::{
     crc::Crc,
-    derived::rebuild::{Cached, RebuildInputs, Rebuilt},
+    derived::rebuild::{RebuildInputs, Rebuilt, StoredChunks},
     error::Failure,
-    hash::{ChunkHash, Hash, Hasher, hash_each},
-    limit::CHUNK_BYTES_MAX,
+    hash::{Hash, Hasher, hash_each},
     manifest::ChunkRef,
-    read::cache::ChunkCache,
+    read::chunk_list::ChunkList,
 };
 
 use super::{
     error::{NotDerived, aborted},
     received::ReceivedFile,
-    recipes::RecipeSize,
+    sources::Sources,
 };
 use crate::cluster::{io::NodeHost, read::ChunkReader};
 
-/// Chunks that are rebuilt at a time.
-const REBUILDS_AT_ONCE: usize = 3;
 /// The fewest chunks of a step, so that its threads have enough to do.
-const STEP_CHUNKS_MIN: usize = 4;
-/// The cache holds the stored chunks that the running rebuilds share, within this limit.
-const CACHED_CHUNKS_MAX: usize = 64;
+const STEP_CHUNKS_MIN: usize = 2;
 
 /// A chunk of a proven original.
 #[derive(Clone, Copy, Debug)]
@@ -96,34 +91,57 @@ impl RebuiltOriginal {
     }
 }
 
-/// Reads this many bytes of the spooled file from an offset on.
-pub type ReadSpool<'a> =
-    Box<dyn Fn(u64, usize) -> BoxFuture<'a, Result<Bytes, Failure>> + Send + Sync + 'a>;
-
-/// What the rebuilt bytes are checked against.
-enum Reference<'a> {
-    Sha256(Box<Hasher>),
-    Spool(ReadSpool<'a>),
+/// What a proof checks the rebuilt file against.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ProofMethod {
+    Sha256,
+    /// Compare with the spooled file. Valid only if this process has hashed the file as it arrived.
+    Spool,
 }
 
-/// Where a chunk is in the original, and its recipe in the track `rest`.
-#[derive(Clone, Debug)]
-struct ChunkPlace {
-    offset: u64,
-    bytes: u32,
-    recipe: Range<u64>,
+/// A chunk of the original as its recipe gives it.
+#[derive(Debug)]
+pub struct RebuiltChunk {
+    bytes: Bytes,
+    crc: Crc,
+    recipe: Vec<u8>,
+    /// Whether it was found equal to the bytes of the file.
+    is_compared: bool,
+}
+
+impl RebuiltChunk {
+    /// Follows a recipe, and compares the result with the bytes of the file if they are given.
+    pub async fn rebuild<N: NodeHost>(
+        sources: &Sources<'_, N>,
+        inputs: &RebuildInputs,
+        recipe: Vec<u8>,
+        chunk_bytes: u32,
+        in_file: Option<Bytes>,
+    ) -> Result<Self, NotDerived> {
+        let Rebuilt(bytes) = inputs.rebuild_by(&recipe, chunk_bytes, sources).await?;
+
+        let comparing = sources.reader.node.run_blocking(move || {
+            if in_file.as_ref().is_some_and(|in_file| *in_file != bytes) {
+                return Err(NotDerived::Mismatch);
+            }
+            Ok(Self { crc: Crc::of(&bytes), bytes, recipe, is_compared: in_file.is_some() })
+        });
+        comparing.await.ok_or_else(aborted)?
+    }
 }
 
 /// A proof in progress. It goes in steps, so that it can follow the writers of the tracks, and its
 /// caller can report progress and stop it.
 pub struct Proof<'a, N> {
     reader: &'a ChunkReader<'a, N>,
-    reference: Reference<'a>,
-    cache: ChunkCache<ChunkHash>,
+    /// The hash of the chunks so far. `None` if they are compared with the spool instead.
+    whole: Option<Hasher>,
     chunks: Vec<DerivedChunk>,
-    /// The lengths of those chunks together, and of their recipes.
+    /// The length of those chunks together.
     bytes: u64,
+    /// The length and the checksum of their recipes together.
     recipe_bytes: u64,
+    recipes_crc: Crc,
 }
 
 impl<N> fmt::Debug for Proof<'_, N> {
@@ -133,20 +151,14 @@ impl<N> fmt::Debug for Proof<'_, N> {
 }
 
 impl<'a, N: NodeHost> Proof<'a, N> {
-    /// The proof of an original with this many sources. Without a `spool`, it hashes the result.
-    pub fn new(
-        reader: &'a ChunkReader<'a, N>,
-        sources: usize,
-        spool: Option<ReadSpool<'a>>,
-    ) -> Self {
-        let cached_chunks = (REBUILDS_AT_ONCE + 2 * sources).min(CACHED_CHUNKS_MAX);
+    pub fn new(reader: &'a ChunkReader<'a, N>, method: ProofMethod) -> Self {
         Self {
             reader,
-            reference: spool.map_or_else(|| Reference::Sha256(Box::default()), Reference::Spool),
-            cache: ChunkCache::new((cached_chunks * CHUNK_BYTES_MAX) as u64),
+            whole: (method == ProofMethod::Sha256).then(Hasher::default),
             chunks: Vec::new(),
             bytes: 0,
             recipe_bytes: 0,
+            recipes_crc: Crc::default(),
         }
     }
 
@@ -160,70 +172,35 @@ impl<'a, N: NodeHost> Proof<'a, N> {
         self.bytes
     }
 
-    /// How much of the track `rest` a step with these chunks needs.
-    pub fn rest_bytes_for(&self, sizes: &[RecipeSize]) -> u64 {
-        self.recipe_bytes + sizes.iter().map(|size| u64::from(size.recipe_bytes)).sum::<u64>()
-    }
+    /// Names the next chunks of the original.
+    pub async fn step(&mut self, rebuilt: Vec<RebuiltChunk>) -> Result<(), NotDerived> {
+        if self.whole.is_none() && !rebuilt.iter().all(|chunk| chunk.is_compared) {
+            return Err(NotDerived::Mismatch);
+        }
+        let hashes = self.hash(rebuilt.iter().map(|chunk| chunk.bytes.clone()).collect()).await?;
 
-    /// Rebuilds, checks and names the next chunks, whose recipes have these sizes.
-    pub async fn step(
-        &mut self,
-        inputs: &RebuildInputs,
-        sizes: &[RecipeSize],
-    ) -> Result<(), NotDerived> {
-        let places: Vec<_> = sizes.iter().map(|size| self.next_place(*size)).collect();
-        let rebuilds: Vec<_> =
-            places.into_iter().map(|place| self.rebuild(inputs, place).boxed()).collect();
-        let rebuilt: Vec<_> =
-            stream::iter(rebuilds).buffered(REBUILDS_AT_ONCE).try_collect().await?;
-
-        let (chunks, crcs): (Vec<_>, Vec<_>) = rebuilt.into_iter().unzip();
-        let hashes = self.hash(chunks).await?;
-
-        for ((size, hash), crc) in sizes.iter().zip(hashes).zip(crcs) {
-            let chunk = ChunkRef { hash, bytes: size.chunk_bytes };
-            self.chunks.push(DerivedChunk { chunk, recipe_bytes: size.recipe_bytes, crc });
+        let length = |bytes: &[u8]| u32::try_from(bytes.len()).expect("it is at most a few MiB");
+        for (RebuiltChunk { bytes, crc, recipe, .. }, hash) in rebuilt.into_iter().zip(hashes) {
+            let chunk = ChunkRef { hash, bytes: length(&bytes) };
+            self.chunks.push(DerivedChunk { chunk, recipe_bytes: length(&recipe), crc });
+            self.bytes += u64::from(chunk.bytes);
+            self.recipe_bytes += recipe.len() as u64;
+            self.recipes_crc.append(&recipe);
         }
         Ok(())
     }
 
-    /// Ends the steps.
-    pub fn finish(self) -> RebuiltOriginal {
-        let sha256 = match self.reference {
-            Reference::Sha256(hasher) => Some(hasher.finish()),
-            Reference::Spool(_) => None,
-        };
-        RebuiltOriginal { sha256, chunks: self.chunks }
-    }
+    /// Ends the steps, and checks that the stored track `rest` has the recipes that they have used.
+    pub async fn finish(self, rest: &ChunkList) -> Result<RebuiltOriginal, NotDerived> {
+        let mut stored_crc = Crc::default();
+        for listed in rest.chunks() {
+            stored_crc.append(&self.reader.read(listed).await?);
+        }
+        if rest.bytes() != self.recipe_bytes || stored_crc != self.recipes_crc {
+            return Err(NotDerived::Mismatch);
+        }
 
-    fn next_place(&mut self, size: RecipeSize) -> ChunkPlace {
-        let recipe = self.recipe_bytes..self.rest_bytes_for(&[size]);
-        let place = ChunkPlace { offset: self.bytes, bytes: size.chunk_bytes, recipe };
-
-        self.bytes += u64::from(place.bytes);
-        self.recipe_bytes = place.recipe.end;
-        place
-    }
-
-    /// A chunk with its checksum. If there is a spool, that has the same bytes.
-    async fn rebuild(
-        &self,
-        inputs: &RebuildInputs,
-        ChunkPlace { offset, bytes, recipe }: ChunkPlace,
-    ) -> Result<(Bytes, Crc), NotDerived> {
-        let stored = Cached { cache: &self.cache, stored: self.reader };
-        let spooled = async {
-            let Reference::Spool(read) = &self.reference else { return Ok(None) };
-            read(offset, bytes as usize).await.map(Some)
-        };
-        let (Rebuilt(chunk), spooled) =
-            try_join(inputs.rebuild(recipe, bytes, &stored), spooled).await?;
-
-        let comparing = self.reader.node.run_blocking(move || {
-            let crc = Crc::of(&chunk);
-            spooled.is_none_or(|spooled| spooled == chunk).then_some((chunk, crc))
-        });
-        comparing.await.ok_or_else(aborted)?.ok_or(NotDerived::Mismatch)
+        Ok(RebuiltOriginal { sha256: self.whole.map(Hasher::finish), chunks: self.chunks })
     }
 
     /// The names of the next chunks. Meanwhile they go into the hash of the whole, if there is one.
@@ -232,7 +209,7 @@ impl<'a, N: NodeHost> Proof<'a, N> {
         let named = chunks.clone();
         let naming =
             node.run_blocking(move || hash_each(&Vec::from_iter(named.iter().map(Bytes::as_ref))));
-        let Reference::Sha256(whole) = &mut self.reference else {
+        let Some(whole) = &mut self.whole else {
             return naming.await.ok_or_else(aborted);
         };
 

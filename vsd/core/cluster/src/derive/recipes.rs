@@ -21,8 +21,9 @@ use super::{
     growing_list::GrowingList,
     matcher::{ChunkSearch, Matcher},
     policy::rest_bytes_max,
+    sources::Sources,
 };
-use crate::cluster::{io::NodeHost, read::ChunkReader};
+use crate::cluster::io::NodeHost;
 
 /// A file may begin with this much that no track has, such as an index or fonts.
 const HEADER_BYTES_MAX: u64 = 32 << 20;
@@ -39,6 +40,14 @@ const READ_AHEAD: usize = 2;
 pub struct RecipeSize {
     pub chunk_bytes: u32,
     pub(crate) recipe_bytes: u32,
+}
+
+/// The recipe of one chunk.
+#[derive(Debug)]
+pub struct NewRecipe {
+    pub recipe: Vec<u8>,
+    /// The segment of the track `rest` that it completes, if any.
+    pub full_segment: Option<Bytes>,
 }
 
 /// The track `rest` before anything is written to it.
@@ -68,23 +77,20 @@ impl<N> fmt::Debug for RecipeMaker<'_, N> {
 }
 
 impl<'a, N: NodeHost> RecipeMaker<'a, N> {
-    pub fn new(
-        reader: &'a ChunkReader<'a, N>,
-        sources: &'a [Arc<GrowingList>],
-        original_bytes: u64,
-    ) -> Self {
+    pub fn new(sources: &'a Sources<'a, N>, original_bytes: u64) -> Self {
         let feed = |source: &'a Arc<GrowingList>| {
             let listed = stream::unfold(0, move |position| {
                 source.chunk(position).map(move |listed| Some((listed?, position + 1)))
             });
-            let read = move |listed: ListedChunk| async move { reader.read(&listed).await }.boxed();
+            let read =
+                move |listed: ListedChunk| async move { sources.read(&listed).await }.boxed();
             listed.boxed().map(read).buffered(READ_AHEAD).boxed()
         };
 
         Self {
-            node: reader.node,
-            feeds: sources.iter().map(feed).collect(),
-            matcher: Matcher::new(sources.len(), original_bytes),
+            node: sources.reader.node,
+            feeds: sources.lists.iter().map(feed).collect(),
+            matcher: Matcher::new(sources.lists.len(), original_bytes),
             sizes: Vec::new(),
             recipe_bytes: 0,
             recipe_bytes_max: rest_bytes_max(original_bytes),
@@ -93,8 +99,8 @@ impl<'a, N: NodeHost> RecipeMaker<'a, N> {
         }
     }
 
-    /// Makes the recipe of the original's next chunk. Returns the segment that it completes.
-    pub async fn push(&mut self, chunk: Bytes) -> Result<Option<Bytes>, NotDerived> {
+    /// Makes the recipe of the original's next chunk.
+    pub async fn push(&mut self, chunk: Bytes) -> Result<NewRecipe, NotDerived> {
         let ChunkSearch { chunk, copies, .. } = self.search(chunk).await?;
         let recipe = recipe::encode(&chunk, &copies, self.feeds.len());
         self.recipe_bytes += recipe.len() as u64;
@@ -104,12 +110,17 @@ impl<'a, N: NodeHost> RecipeMaker<'a, N> {
 
         let length = |bytes: &[u8]| u32::try_from(bytes.len()).expect("it is at most a few MiB");
         self.sizes.push(RecipeSize { chunk_bytes: length(&chunk), recipe_bytes: length(&recipe) });
-        self.segment.extend(recipe);
+        self.segment.extend_from_slice(&recipe);
         self.segment_recipes += 1;
 
         let is_full =
             self.segment_recipes == SEGMENT_RECIPES_MAX || self.segment.len() >= CHUNK_BYTES_MAX;
-        Ok(if is_full { self.flush() } else { None })
+        Ok(NewRecipe { recipe, full_segment: if is_full { self.flush() } else { None } })
+    }
+
+    /// The offset in a source before which further recipes need hardly anything.
+    pub fn passed_until(&self, source: usize) -> u64 {
+        self.matcher.passed_until(source)
     }
 
     /// The length of all recipes so far.

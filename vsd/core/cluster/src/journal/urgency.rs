@@ -4,12 +4,27 @@
 //! other waits until the disks are awake anyway, for a day at most.
 
 use vsd_core_state::meta::{
-    AccessCommand, Command, EventsCommand, LibraryCommand, StreamCommand, TierCommand, table::Grant,
+    AccessCommand, Command, EventsCommand, LibraryCommand, StreamCommand, TierCommand, View,
+    table::Grant,
 };
 
-/// Whether somebody would miss the command after a recovery.
+/// Whether somebody would miss an applied command after a recovery. `view` is any state after it.
 #[must_use]
-pub fn is_urgent(command: &Command) -> bool {
+pub fn is_urgent_in(view: &View<'_>, command: &Command) -> bool {
+    match command {
+        Command::Batch { entries } => {
+            entries.iter().any(|entry| is_urgent_in(view, &entry.command))
+        }
+        // An upload that still waits for its commit was no duplicate, so this has stored nothing.
+        Command::UploadReceived { upload, .. } => {
+            !matches!(view.upload(*upload), Ok(Some(record)) if record.is_only_spooled())
+        }
+        _ => is_urgent(command),
+    }
+}
+
+/// Whether somebody may miss the command after a recovery, whatever its outcome was.
+fn is_urgent(command: &Command) -> bool {
     use Command::*;
 
     // There is no wildcard, so that a new command has to be classified.

@@ -5,10 +5,8 @@
 //!   after every replica of the other tracks was read and verified.
 //! - Only the recipes are written, so this works on a full disk.
 
-use std::sync::Arc;
-
 use bytes::Bytes;
-use futures::FutureExt;
+use futures::{FutureExt, future::try_join_all};
 use vs_core::{
     derived::rebuild::{RebuildInputs, StoredChunks},
     limit::CHUNK_BYTES_MAX,
@@ -26,8 +24,9 @@ use crate::{
     derive::{
         manifest::DerivedTrack,
         policy::sources_among,
-        proof::{Proof, ProvenOriginal},
+        proof::{Proof, ProofMethod, ProvenOriginal, RebuiltChunk},
         recipes::{RecipeMaker, RecipeSize, empty_rest_track},
+        sources::Sources,
     },
 };
 
@@ -96,11 +95,11 @@ impl<'a, S: NodeHost> Migration<'a, S> {
         sources: &[ChunkList],
     ) -> Result<(Vec<RecipeSize>, Track), MigrationError> {
         let mut builder = TrackBuilder::new(empty_rest_track(), self.ballot, self.pending.scheme);
-        let sources: Vec<_> = sources.iter().map(|list| Arc::new(list.clone().into())).collect();
-        let mut maker = RecipeMaker::new(reader, &sources, original.bytes());
+        let sources = Sources::complete(reader, sources.to_vec());
+        let mut maker = RecipeMaker::new(&sources, original.bytes());
 
         for listed in original.chunks() {
-            let recipes = maker.push(reader.read(listed).await?).await?;
+            let recipes = maker.push(reader.read(listed).await?).await?.full_segment;
             self.frees_space = maker.recipe_bytes() < original.bytes() / FULL_DISK_DIVISOR;
             self.write_recipes(&mut builder, recipes).await?;
             self.count_read(listed.chunk.bytes).await?;
@@ -132,15 +131,29 @@ impl<'a, S: NodeHost> Migration<'a, S> {
         sizes: &[RecipeSize],
         original: &Track,
     ) -> Result<ProvenOriginal, MigrationError> {
-        let mut proof = Proof::new(reader, inputs.sources.len(), None);
+        let sources = Sources::complete(reader, inputs.sources.clone());
+        let mut proof = Proof::new(reader, ProofMethod::Sha256);
+        let mut recipes_end = 0;
 
         for step in sizes.chunks(proof.step_chunks()) {
-            proof.step(inputs, step).await?;
+            let mut rebuilding = Vec::new();
             for size in step {
+                let start = recipes_end;
+                recipes_end += u64::from(size.recipe_bytes);
+                let recipe = inputs.read_recipe(start..recipes_end, &sources).await?;
+                rebuilding.push(RebuiltChunk::rebuild(
+                    &sources,
+                    inputs,
+                    recipe,
+                    size.chunk_bytes,
+                    None,
+                ));
                 self.count_read(size.chunk_bytes).await?;
             }
+            let rebuilt = try_join_all(rebuilding).await?;
+            proof.step(rebuilt).await?;
         }
-        Ok(proof.finish().prove(original.sha256, None)?)
+        Ok(proof.finish(&inputs.rest).await?.prove(original.sha256, None)?)
     }
 
     /// One of the passes has handled this many bytes of the original.

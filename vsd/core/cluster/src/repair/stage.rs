@@ -410,6 +410,18 @@ impl NodeHost for TestCluster {
         Ok(())
     }
 
+    fn put_chain(
+        &self,
+        _: Vec<NodeId>,
+        _: AssetId,
+        _: ChunkHash,
+        _: Bytes,
+        _: PutOptions,
+        _: Duration,
+    ) -> crate::cluster::chain::ChainAnswers<'_> {
+        unreachable!("only uploads use chains")
+    }
+
     async fn read_own_copy(&self, _: AssetId, _: ChunkHash) -> Option<Bytes> {
         None
     }

@@ -249,7 +249,7 @@ impl ChunkChange {
             for dir in &self.plan.write {
                 // A healed copy replaces the damaged one, so a full disk takes it too.
                 let heals = self.holders.damaged.contains(dir);
-                let put = Put { asset: self.key.asset, chunk: chunk.clone(), frees_space: heals };
+                let put = Put { frees_space: heals, ..Put::new(self.key.asset, chunk.clone()) };
                 host.write(*dir, put.into()).await.map_err(|_| *dir)?;
                 if heals {
                     host.on_healed(*dir);

@@ -8,6 +8,7 @@ use std::{
 use vs_core::crc::Crc;
 
 use super::{
+    block_crcs::BlockCrcs,
     chunk::ChunkKey,
     cipher::{StorageKey, Tag},
     disk::{Disk, EngineConfig},
@@ -17,7 +18,7 @@ use super::{
         RECORDS_START, RecordHeader, RecoveredDamage, SUPERBLOCK_BYTES_MAX, StoredKind,
         encode_footer, file_name, footer_bytes, record_bytes,
     },
-    op::{Move, WriteOp, is_full},
+    op::{Move, WriteHints, WriteOp, is_full},
     reader::EngineShared,
 };
 
@@ -158,6 +159,7 @@ impl<F> ActiveSuperblock<F> {
             // a crash interrupted.
             durable_to: self.end,
             tag: Tag::default(),
+            block_crcs: BlockCrcs::default(),
         };
 
         let encrypted = match &self.superblock.key {
@@ -169,14 +171,17 @@ impl<F> ActiveSuperblock<F> {
                 header.payload_crc = Crc::of(bytes.as_ref());
                 Some(bytes)
             }
-            _ => None,
+            _ => {
+                header.block_crcs = BlockCrcs::of(record.payload);
+                None
+            }
         };
         let payload = encrypted.as_ref().map_or(record.payload, AsRef::as_ref);
 
         let padding = record.bytes() - RECORD_HEADER_BYTES as u64 - u64::from(record.payload_bytes);
         let padding = &PADDING[..usize::try_from(padding).expect("less than a block")];
         let parts = [&header.encode(self.superblock.salt, end)[..], payload, padding];
-        self.append(shared, &parts, record.bytes(), end)?;
+        self.append(shared, &parts, end, record.op.hints())?;
 
         if record.sequence.is_none() {
             self.sequences += 1;
@@ -204,7 +209,7 @@ impl<F> ActiveSuperblock<F> {
         }
 
         let footer = encode_footer(&mut self.entries, self.end, self.damage, self.superblock.salt);
-        self.append(shared, &[&footer], bytes, self.end)?;
+        self.append(shared, &[&footer], self.end, WriteHints::default())?;
 
         // This frees the unused reserve. If it fails, compaction frees those blocks later.
         let _ = shared.disk.truncate(&self.superblock.file, self.end + bytes);
@@ -212,17 +217,22 @@ impl<F> ActiveSuperblock<F> {
         Ok(bytes)
     }
 
-    /// Appends `parts`, `bytes` in total. An error truncates the file to its old end, so that it
+    /// Appends `parts`. An error truncates the file to its old end, so that it
     /// takes no more space and a footer still fits.
     fn append<D: Disk<File = F>>(
         &mut self,
         shared: &EngineShared<D>,
         parts: &[&[u8]],
-        bytes: u64,
         end: u64,
+        hints: WriteHints,
     ) -> io::Result<()> {
         let file = &self.superblock.file;
-        shared.disk.write_at(file, parts, end).inspect_err(|_| {
+        let written = if hints.bypasses_cache {
+            shared.disk.write_uncached_at(file, parts, end)
+        } else {
+            shared.disk.write_at(file, parts, end)
+        };
+        written.inspect_err(|_| {
             // What remains is never published, so a failed truncation does no harm.
             let _ = shared.disk.truncate(file, end);
 
@@ -234,6 +244,7 @@ impl<F> ActiveSuperblock<F> {
             }
         })?;
 
+        let bytes = parts.iter().map(|part| part.len() as u64).sum();
         shared.counters.written_bytes.fetch_add(bytes, Relaxed);
         Ok(())
     }

@@ -47,8 +47,17 @@ pub trait Disk: Debug + Send + Sync {
     fn size(&self, file: &Self::File) -> io::Result<u64>;
     /// Fills `into` completely. Fails with [`io::ErrorKind::UnexpectedEof`] at the end of the file.
     fn read_at(&self, file: &Self::File, into: &mut [u8], offset: u64) -> io::Result<()>;
+    /// Like [`read_at`](Self::read_at), but never waits for the device. Returns whether the page
+    /// cache had all of the bytes.
+    fn read_cached_at(&self, _file: &Self::File, _into: &mut [u8], _offset: u64) -> bool {
+        false
+    }
     /// Writes all `parts` one after the other. After an error, any of it may have been written.
     fn write_at(&self, file: &Self::File, parts: &[&[u8]], offset: u64) -> io::Result<()>;
+    /// Like [`write_at`](Self::write_at) for whole blocks, but bypasses the page cache if it can.
+    fn write_uncached_at(&self, file: &Self::File, parts: &[&[u8]], offset: u64) -> io::Result<()> {
+        self.write_at(file, parts, offset)
+    }
     /// Replaces a range by a hole, which frees its blocks. The file keeps its length.
     fn punch(&self, file: &Self::File, offset: u64, bytes: u64) -> io::Result<()>;
     /// Allocates blocks, so that writing to the range cannot find the disk full. The file keeps its

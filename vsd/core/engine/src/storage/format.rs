@@ -44,7 +44,8 @@
 //! | 56 | 8 | sequence |
 //! | 64 | 8 | `durable_to` |
 //! | 72 | 16 | version 2: tag of AES-256-GCM |
-//! | 88 | 36 | reserved |
+//! | 88 | 32 | [block CRCs](super::block_crcs), or zeros |
+//! | 120 | 4 | reserved |
 //! | 124 | 4 | CRC-32C of salt, offset and the bytes before |
 //!
 //! The high half of the sequence is the number of the superblock that the record was first written
@@ -83,6 +84,7 @@ use vs_core::{
 };
 
 use super::{
+    block_crcs::{BLOCK_CRCS_BYTES, BlockCrcs},
     chunk::ChunkKey,
     cipher::{KeyId, TAG_BYTES, Tag},
 };
@@ -118,7 +120,7 @@ const _: () = assert!(
 const _: () =
     assert!(BLOCK_BYTES.is_multiple_of(ENTRY_BYTES as u64) && TRAILER_BYTES == ENTRY_BYTES);
 const _: () = assert!(48 + 4044 + CRC_BYTES == FILE_HEADER_BYTES);
-const _: () = assert!(72 + TAG_BYTES + 36 + CRC_BYTES == RECORD_HEADER_BYTES);
+const _: () = assert!(72 + TAG_BYTES + BLOCK_CRCS_BYTES + 4 + CRC_BYTES == RECORD_HEADER_BYTES);
 const _: () = assert!(57 + 7 == ENTRY_BYTES);
 const _: () = assert!(36 + 24 + CRC_BYTES == TRAILER_BYTES);
 const _: () =
@@ -263,6 +265,7 @@ pub(crate) struct RecordHeader {
     pub(crate) durable_to: u64,
     /// Zeros in a plain file.
     pub(crate) tag: Tag,
+    pub(crate) block_crcs: BlockCrcs,
 }
 
 impl RecordHeader {
@@ -277,6 +280,7 @@ impl RecordHeader {
         out[56..64].copy_from_slice(&self.sequence.to_le_bytes());
         out[64..72].copy_from_slice(&self.durable_to.to_le_bytes());
         out[72..88].copy_from_slice(&self.tag);
+        out[88..120].copy_from_slice(&self.block_crcs.encode());
 
         let crc = salt.crc(offset, &out[..RECORD_HEADER_BYTES - CRC_BYTES]);
         out[RECORD_HEADER_BYTES - CRC_BYTES..].copy_from_slice(&crc.to_le_bytes());
@@ -311,6 +315,7 @@ impl RecordHeader {
             sequence: u64_at(bytes, 56),
             durable_to: u64_at(bytes, 64),
             tag: array_at(bytes, 72),
+            block_crcs: BlockCrcs::decode(&array_at(bytes, 88)),
         })
     }
 
@@ -505,6 +510,7 @@ mod tests {
             sequence: 9,
             durable_to: 8192,
             tag: Default::default(),
+            block_crcs: Default::default(),
         }
     }
 

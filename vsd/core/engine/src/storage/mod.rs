@@ -18,6 +18,8 @@
 //!   replica in any of them is enough.
 
 pub(crate) mod active_superblock;
+pub(crate) mod block_crcs;
+mod cached_read;
 pub(crate) mod chunk;
 pub mod cipher;
 pub(crate) mod compact;
@@ -52,6 +54,6 @@ pub use inspect::{
     RecordVersion, SuperblockContents, find_records, newest_versions, open_by_number,
     open_superblock, superblock_numbers,
 };
-pub use op::{Move, Put, ReadOnlyReason, WriteError, WriteOp, WriteOutcome};
+pub use op::{Move, Put, ReadOnlyReason, WriteError, WriteHints, WriteOp, WriteOutcome};
 pub use reader::{ChunkReadError, EngineReader, Location, Stats};
 pub use recovery::{OpenError, RecoveryFinding, RecoveryReport};

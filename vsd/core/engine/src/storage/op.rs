@@ -38,6 +38,14 @@ impl WriteOp {
         }
     }
 
+    #[must_use]
+    pub fn hints(&self) -> WriteHints {
+        match self {
+            Self::Put(put) => put.hints,
+            Self::Delete(_) | Self::Move(_) => WriteHints::default(),
+        }
+    }
+
     /// Whether the operation writes a tombstone.
     #[must_use]
     pub fn is_tombstone(&self) -> bool {
@@ -67,6 +75,16 @@ pub struct Put {
     /// The chunk holds recipes, which replace far more than they take. So it is stored beyond the
     /// configured limit, until the disk is 99 % full.
     pub frees_space: bool,
+    pub hints: WriteHints,
+}
+
+/// How a chunk is best written. No hint changes what is durable when the write is acknowledged.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct WriteHints {
+    /// Further chunks follow at once, so this one may wait briefly to share their fsync.
+    pub is_more_coming: bool,
+    /// Nobody is about to read this copy, so it need not go through the page cache.
+    pub bypasses_cache: bool,
 }
 
 /// How full a disk may be before it refuses even chunks that free space, in percent.
@@ -76,7 +94,7 @@ impl Put {
     /// The request for an ordinary chunk.
     #[must_use]
     pub fn new(asset: AssetId, chunk: VerifiedChunk) -> Self {
-        Self { asset, chunk, frees_space: false }
+        Self { asset, chunk, frees_space: false, hints: WriteHints::default() }
     }
 
     #[must_use]

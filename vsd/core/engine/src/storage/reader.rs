@@ -81,7 +81,7 @@ impl<F> EngineState<F> {
     }
 
     /// Where the chunk is stored, with the file to read it from.
-    fn place(&self, key: &ChunkKey) -> Option<(PackedLocation, Arc<Superblock<F>>)> {
+    pub(super) fn place(&self, key: &ChunkKey) -> Option<(PackedLocation, Arc<Superblock<F>>)> {
         let place = self.index.get(key)?.location;
         let superblock =
             self.files.get(place.number()).expect("what is indexed lies in an open file");
@@ -268,7 +268,7 @@ impl<D: Disk> EngineShared<D> {
 }
 
 /// The header, if these bytes are the record of `key` at `place`.
-fn checked_header(
+pub(super) fn checked_header(
     record: &[u8],
     key: &ChunkKey,
     place: PackedLocation,

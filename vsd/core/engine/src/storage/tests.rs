@@ -293,6 +293,7 @@ fn forge(number: u32, records: &[(ChunkKey, u64, Option<&[u8]>)]) -> Vec<u8> {
         let bytes = payload.unwrap_or_default();
         let header = RecordHeader {
             tag: Default::default(),
+            block_crcs: Default::default(),
             kind: if payload.is_some() { StoredKind::Chunk } else { StoredKind::Tombstone },
             key,
             payload_bytes: u32::try_from(bytes.len()).expect("small"),

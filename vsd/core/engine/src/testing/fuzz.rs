@@ -137,6 +137,7 @@ fn record(kind: StoredKind, name: u8, payload_bytes: u32) -> RecordHeader {
         sequence: 1 << 32 | u64::from(name),
         durable_to: 8192,
         tag: Default::default(),
+        block_crcs: Default::default(),
     }
 }
 

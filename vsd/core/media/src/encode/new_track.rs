@@ -53,7 +53,7 @@ impl<N: NodeHost> TrackHost for OneTrack<'_, N> {
 }
 
 /// A pending version that this node holds.
-pub(crate) struct NewTrack<'a, N> {
+pub(crate) struct NewTrack<'a, N: NodeHost> {
     pub(crate) asset: AssetRecord,
     pub(crate) writer: TrackWriter<'a, OneTrack<'a, N>>,
     /// The progress of the job: the bytes of its sources that are read, and all of them.

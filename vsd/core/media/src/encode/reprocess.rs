@@ -21,6 +21,7 @@ use vsd_core_cluster::{
     derive::{
         error::NotDerived,
         policy::{expected_saving, is_deriving_on, sources_among},
+        proof::ProofMethod,
     },
 };
 use vsd_core_state::meta::{
@@ -37,7 +38,7 @@ use crate::upload::{
     convert::{Conversion, Interruption, Until},
     host::{MediaHost, UploadEvent},
     index::index_commands,
-    original::{Derivation, ExpectedFile, OriginalFile, ProofMethod},
+    original::{Derivation, ExpectedFile, OriginalFile},
     truncation::check_end,
     unplayable::UnplayableCause,
     writer::{ReplicaCheck, TrackWriter},

@@ -5,7 +5,8 @@
 //! whatever happens to a head start, it costs only the work that it has done.
 //!
 //! Its host makes every read of the file wait for the bytes, so ffmpeg gives the same tracks as it
-//! would afterwards. If ffmpeg needs the end of the file first, the host cancels the head start.
+//! would afterwards. If ffmpeg needs the end of the file first and the client has not sent that
+//! in advance, the host cancels the head start.
 
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -13,7 +14,7 @@ use vs_core::{
 };
 use vsd_core_cluster::{
     cluster::{MetaState, NodeHost, write::writable_scheme},
-    derive::policy::is_deriving_on,
+    derive::{policy::is_deriving_on, proof::ProofMethod},
     repair::{DiskReport, disk_reports_in},
 };
 use vsd_core_state::meta::{View, table::UploadRecord};
@@ -21,9 +22,10 @@ use vsd_core_state::meta::{View, table::UploadRecord};
 use super::{
     convert::{Conversion, Interruption, Until},
     host::{MediaHost, unless_cancelled},
-    original::{OriginalFile, ProofMethod, StoredRecipes},
+    original::{OriginalFile, StoredRecipes},
+    parts::HeldPart,
     track_plan::MediaPlan,
-    writer::{HeldPart, ReplicaCheck, TrackWriter, WriteTarget},
+    writer::{ReplicaCheck, TrackWriter, WriteTarget},
 };
 
 /// The stored tracks of a file, whose manifest parts are not in the log.

@@ -167,6 +167,8 @@ pub enum UploadEvent<'a> {
         copies: usize,
         quorum: usize,
     },
+    /// The first attempt writes under the ballot that the upload got when it began.
+    FirstBallotUsed(Ballot),
     /// The tracks that were made while the file arrived are used.
     HeadStartUsed,
     /// The original is stored and the library lists the video.

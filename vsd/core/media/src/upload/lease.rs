@@ -51,6 +51,7 @@ pub(crate) async fn keep_lease<W: UploadHost>(host: &W, upload: UploadId) {
                     host.on_event(UploadEvent::LeaseNotRenewed(&failure));
                 }
             }
+            LeaseAction::Keep => was_held = true,
             LeaseAction::Wait => {}
             LeaseAction::Stop => return,
         }
@@ -69,11 +70,24 @@ async fn check_lease<W: UploadHost>(
     let lease_ms = state.view().setting(SettingName::UploadLease).map_err(internal)?;
     let record = state.view().upload(upload).map_err(internal)?;
 
-    let action = lease_action(record.as_ref(), host.node().node_id(), was_held);
+    let now = state.view().cluster_time().map_err(internal)?;
+
+    // Most uploads end before the first pause does, and their lease is recent enough for that.
+    let is_recent = record.as_ref().is_some_and(|record| is_lease_recent(record, now, lease_ms));
+    let action = match lease_action(record.as_ref(), host.node().node_id(), was_held) {
+        LeaseAction::Renew(_) if is_recent && !was_held => LeaseAction::Keep,
+        action => action,
+    };
     Ok((action, Duration::from_millis(lease_ms) / RENEWALS_PER_LEASE))
 }
 
 pub(crate) const RENEWALS_PER_LEASE: u32 = 3;
+
+/// Whether the lease was granted or renewed less than one pause between renewals ago.
+#[must_use]
+pub fn is_lease_recent(record: &UploadRecord, now: ClusterTime, lease_ms: u64) -> bool {
+    record.lease_until > now.plus_ms(lease_ms - lease_ms / u64::from(RENEWALS_PER_LEASE))
+}
 
 /// A node's role for an upload that was received completely.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -169,6 +183,8 @@ impl DeclinedUploads {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum LeaseAction {
     Renew(Ballot),
+    /// This node owns it, and the lease needs no renewal yet.
+    Keep,
     /// This node does not own it yet.
     Wait,
     /// This node does not own it any more.

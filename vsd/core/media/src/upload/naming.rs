@@ -20,7 +20,7 @@ use vs_core::{
     hash::{Hash, Hasher},
     id::AssetId,
     layout::Scheme,
-    manifest::Track,
+    manifest::{Track, TrackKind},
 };
 use vsd_core_cluster::cluster::{
     NodeHost,
@@ -40,6 +40,8 @@ pub(super) struct Namer<'a, N, M> {
     asset: AssetId,
     track: Arc<str>,
     scheme: Scheme,
+    /// How many chunks a batch waits for.
+    lanes: usize,
     /// The hash of the track so far. A running batch has it meanwhile.
     hasher: Hasher,
     next: Batch<GroupData, M>,
@@ -57,8 +59,21 @@ impl<'a, N: NodeHost, M: Send + 'a> Namer<'a, N, M> {
     pub(super) fn new(node: &'a N, asset: AssetId, track: &Track, scheme: Scheme) -> Self {
         let mut hasher = Hasher::default();
         hasher.update(&track.init);
+
+        // Audio is short, and the deriver of the original cannot go on without it.
+        let lanes = if track.kind == TrackKind::Audio { 1 } else { node.hash_lanes() };
         let track = track.name.as_str().into();
-        Self { node, asset, track, scheme, hasher, next: Vec::new(), linger: None, running: None }
+        Self {
+            node,
+            asset,
+            track,
+            scheme,
+            lanes,
+            hasher,
+            next: Vec::new(),
+            linger: None,
+            running: None,
+        }
     }
 
     /// Adds the track's next group.
@@ -70,7 +85,7 @@ impl<'a, N: NodeHost, M: Send + 'a> Namer<'a, N, M> {
     /// Whether the next batch has enough chunks.
     pub(super) fn is_full(&self) -> bool {
         let chunks: usize = self.next.iter().map(|(group, _)| group.data.len()).sum();
-        chunks >= self.node.hash_lanes()
+        chunks >= self.lanes
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -138,11 +153,10 @@ impl<'a, N: NodeHost, M: Send + 'a> Namer<'a, N, M> {
     /// How many groups the next batch takes. Replicated chunks that would not find a lane are left
     /// for the batch after it.
     fn batch_length(&self) -> usize {
-        let lanes = self.node.hash_lanes();
-        if lanes == 1 || self.scheme.is_erasure_coded() {
+        if self.lanes == 1 || self.scheme.is_erasure_coded() {
             self.next.len()
         } else {
-            self.next.len().min(lanes)
+            self.next.len().min(self.lanes)
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Stores the original of a video: as recipes, from its tracks, or as it is.
 //!
-//! The recipes are made and proven right behind the writers of the tracks, while the chunks are
-//! still in the page cache. Nothing of that enters the log until the tracks are complete.
+//! The recipes are made and proven beside the writers of the tracks, while the chunks are still in
+//! memory. Nothing of that enters the log until the tracks are complete.
 
 use std::{
     pin::pin,
@@ -31,31 +31,32 @@ use vsd_core_cluster::{
         growing_list::GrowingList,
         manifest::DerivedTrack,
         policy::sources_among,
-        proof::{Proof, ReadSpool, RebuiltOriginal},
+        proof::{Proof, ProofMethod, RebuiltChunk, RebuiltOriginal},
         received::ReceivedFile,
-        recipes::{RecipeMaker, RecipeSize, empty_rest_track},
+        recipes::{NewRecipe, RecipeMaker, empty_rest_track},
+        sources::Sources,
     },
 };
 
 use super::{
     convert::{Conversion, Interruption, Until},
     host::{MediaHost, ProcessingStage, UploadEvent, unless_cancelled},
-    writer::{ChunkedSegment, HeldPart, TrackWriter, WriteTarget},
+    parts::HeldPart,
+    writer::{ChunkedSegment, Follower, TrackWriter, WriteTarget},
 };
 
 /// Chunks of the file that are being read at a time, so that the matcher does not wait for them.
 const READ_AHEAD: usize = 2;
 
-/// What a [proof](vsd_core_cluster::derive::proof) checks the rebuilt file against.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ProofMethod {
-    Sha256,
-    /// Compare with the spooled file. Valid only if this process has hashed the file as it arrived.
-    Spool,
-}
+/// How much of the first source, which is the video, stays in memory for a deriver that lags behind
+/// its writer, and how much of all others together.
+const MAIN_SOURCE_BYTES_KEPT: usize = 24 << 20;
+const OTHER_SOURCES_BYTES_KEPT: usize = 2 << 20;
+/// On one machine, the chunks of a shorter file wait for its recipes, so that they share few fsyncs.
+const SHORT_FILE_BYTES_MAX: u64 = 32 << 20;
 
 /// The file that a host reads, and the writer of its tracks.
-pub(crate) struct OriginalFile<'a, W> {
+pub(crate) struct OriginalFile<'a, W: MediaHost> {
     pub(crate) writer: &'a TrackWriter<'a, W>,
     pub(crate) bytes: u64,
     pub(crate) method: ProofMethod,
@@ -86,13 +87,6 @@ pub(crate) struct ExpectedFile<'a> {
     pub(crate) received: Option<&'a ReceivedFile>,
 }
 
-/// The tracks that recipes copy from.
-struct Sources {
-    lists: Vec<Arc<GrowingList>>,
-    /// Whether the sources are final. Until then the conversion reports the progress, and may still change them.
-    are_final: AtomicBool,
-}
-
 impl<W: MediaHost> OriginalFile<'_, W> {
     /// Runs the conversion [until video is transcoded](Until::VideoIsTranscoded), and makes the
     /// recipes behind it. There are none if anything has kept it from that, and
@@ -110,38 +104,63 @@ impl<W: MediaHost> OriginalFile<'_, W> {
                 .map(|()| None);
         }
 
-        let lists = names.iter().map(|name| self.writer.follow(name)).collect();
-        let sources = Sources { lists, are_final: false.into() };
-        let mut recipes = pin!(maybe_done(self.store_and_rebuild(&sources).boxed()));
+        let lists = self.follow_sources(&names);
+        // Until the sources are final, the conversion reports the progress and may still change them.
+        let are_final = AtomicBool::new(false);
+        let mut recipes = pin!(maybe_done(self.store_and_prove(lists.clone(), &are_final).boxed()));
         let converting = conversion.run(self.writer, self.bytes, Until::VideoIsTranscoded).boxed();
         match select(converting, recipes.as_mut()).await {
             Either::Left((converted, _)) => converted?,
-            Either::Right(((), converting)) => converting.await?,
+            Either::Right(((), converting)) => {
+                lists.iter().for_each(|list| list.release_until(u64::MAX));
+                converting.await?;
+            }
         }
 
         // A track may have failed, or have been made again in another way.
         let made = conversion.tracks_with(&[]);
         let made = sources_among(&made);
         let is_as_planned = made.iter().map(|track| &track.name).eq(names)
-            && made.iter().zip(&sources.lists).all(|(track, list)| list.is_all_of(track));
+            && made.iter().zip(&lists).all(|(track, list)| list.is_all_of(track));
         if !is_as_planned {
             return Ok(None);
         }
 
-        sources.are_final.store(true, Relaxed);
+        are_final.store(true, Relaxed);
         self.writer.report_stage(ProcessingStage::Storing { bytes: self.bytes });
         unless_cancelled(self.writer.host, recipes.as_mut()).await.map_err(Interruption::Failed)?;
         Ok(recipes.take_output().and_then(Result::ok))
     }
 
-    /// Makes the recipes from tracks whose parts are in the log.
+    /// Has the writer list the chunks of these tracks while it stores them.
+    fn follow_sources(&self, names: &[&String]) -> Vec<Arc<GrowingList>> {
+        // All chunks of the file are then in flight together, which would overload a slow network.
+        let layout = &self.writer.target.layout;
+        let is_local = layout.width() == 1 && layout.contains(self.writer.host.node().node_id());
+        let shares_fsync = self.bytes <= SHORT_FILE_BYTES_MAX && is_local;
+
+        let mut lists = Vec::new();
+        for (nth, name) in names.iter().enumerate() {
+            let kept_bytes = if nth == 0 {
+                MAIN_SOURCE_BYTES_KEPT
+            } else {
+                OTHER_SOURCES_BYTES_KEPT / (names.len() - 1)
+            };
+            let list = Arc::new(GrowingList::keeping(kept_bytes));
+            self.writer.follow(name, Follower { list: Arc::clone(&list), shares_fsync });
+            lists.push(list);
+        }
+        lists
+    }
+
+    /// Makes the recipes from tracks that are complete.
     pub(crate) async fn make_recipes(
         &self,
         sources: &[&Track],
     ) -> Result<StoredRecipes, NotDerived> {
-        let lists = self.reader().await?.list_each(self.writer.target.version, sources).await?;
+        let lists = self.writer.list_each(sources).await?;
         let lists = lists.into_iter().map(|list| Arc::new(list.into())).collect();
-        self.store_and_rebuild(&Sources { lists, are_final: true.into() }).await
+        self.store_and_prove(lists, &AtomicBool::new(true)).await
     }
 
     /// Completes the proof, and commits the parts of the recipes and of the derived original.
@@ -152,22 +171,24 @@ impl<W: MediaHost> OriginalFile<'_, W> {
         expected: ExpectedFile<'_>,
     ) -> Result<Derivation, NotDerived> {
         let writer = self.writer;
-        let WriteTarget { version, ballot, .. } = writer.target;
+        let ballot = writer.target.ballot;
         let proven = rebuilt.prove(expected.sha256, expected.received)?;
 
         let rest = Track { ballot, ..rest };
         writer.commit_held(rest_parts).await?;
 
         // Readers go by the manifest, so it has to list the very chunks that the proof has read.
-        let reader = self.reader().await?;
         let listed = RebuildInputs {
-            rest: reader.list(version, &rest).await?,
-            sources: reader.list_each(version, sources).await?,
+            rest: writer.list_each(&[&rest]).await?.remove(0),
+            sources: writer.list_each(sources).await?,
         };
         if !has_same_chunks(&listed, &inputs) {
             let what = "the manifest does not match the chunks used to rebuild the original";
             return Err(Failure::new(ErrorCode::Internal, what).into());
         }
+
+        // The proof has read most chunks from memory, and would not notice one that was never written.
+        self.reader().await?.confirm_own_replicas(&listed.sources).await?;
 
         // These parts come last. Until now the original could still be stored under this ballot.
         let DerivedTrack { track, parts } =
@@ -212,97 +233,102 @@ impl<W: MediaHost> OriginalFile<'_, W> {
         Ok(ChunkReader::new(node, &state.view(), *asset, scheme, layout.epoch)?)
     }
 
-    /// Makes the recipes, stores them and rebuilds the file from them, each behind the one before.
-    async fn store_and_rebuild(&self, sources: &Sources) -> Result<StoredRecipes, NotDerived> {
+    /// Makes the recipes, and meanwhile stores them and proves them.
+    async fn store_and_prove(
+        &self,
+        lists: Vec<Arc<GrowingList>>,
+        are_final: &AtomicBool,
+    ) -> Result<StoredRecipes, NotDerived> {
         let reader = self.reader().await?;
-        let rest_writer = self.writer.holding();
-        let rest_list = rest_writer.follow(REST_TRACK);
-        let (segment_sender, segments) = mpsc::channel(0);
-        let (size_sender, sizes) = mpsc::unbounded();
+        let sources = Sources::new(&reader, lists);
+        let mut proof = Proof::new(&reader, self.method);
 
-        let (_, rest, (inputs, rebuilt)) = try_join3(
-            self.walk_file(&reader, sources, segment_sender, size_sender).boxed(),
+        let rest_writer = self.writer.holding();
+        let rest_list = Arc::new(GrowingList::default());
+        rest_writer
+            .follow(REST_TRACK, Follower { list: Arc::clone(&rest_list), shares_fsync: false });
+
+        let (segment_sender, segments) = mpsc::channel(0);
+        let (rebuilt_sender, rebuilt) = mpsc::channel(1);
+        let (mut inputs, rest, ()) = try_join3(
+            self.walk_file(&sources, are_final, segment_sender, rebuilt_sender).boxed(),
             rest_writer.write(empty_rest_track(), segments, |_, _| {}).err_into().boxed(),
-            self.rebuild(&reader, sources, &rest_list, sizes).boxed(),
+            self.name_chunks(&mut proof, rebuilt, are_final).boxed(),
         )
         .await?;
+
+        rest_list.update_copy(&mut inputs.rest);
+        let rebuilt = proof.finish(&inputs.rest).await?;
         Ok(StoredRecipes { rest, rest_parts: rest_writer.into_held_parts(), inputs, rebuilt })
     }
 
-    /// Makes the recipe of each chunk of the file. Sends their sizes, and segments of them.
+    /// Makes the recipe of each chunk of the file, and rebuilds the chunk from it. Sends the rebuilt
+    /// chunks, and segments of the recipes. Returns the chunks of the sources.
     async fn walk_file(
         &self,
-        reader: &ChunkReader<'_, W::Node>,
-        sources: &Sources,
+        sources: &Sources<'_, W::Node>,
+        are_final: &AtomicBool,
         mut segments: mpsc::Sender<ChunkedSegment<W::MemoryPermit>>,
-        sizes: mpsc::UnboundedSender<RecipeSize>,
-    ) -> Result<(), NotDerived> {
+        mut rebuilt: mpsc::Sender<RebuiltChunk>,
+    ) -> Result<RebuildInputs, NotDerived> {
         let host = self.writer.host;
-        let mut maker = RecipeMaker::new(reader, &sources.lists, self.bytes);
         let places = stream::iter(file_chunks(self.bytes, host.chunk_bytes_max()));
         let read = |(at, bytes)| host.read_file(at, bytes).boxed();
         let mut chunks = places.map(read).buffered(READ_AHEAD).boxed();
 
+        let mut maker = RecipeMaker::new(sources, self.bytes);
+        let copies = vec![ChunkList::default(); sources.lists.len()];
+        let mut inputs = RebuildInputs { rest: ChunkList::default(), sources: copies };
+
         // A send fails only if the writer or the proof has failed, and they report that themselves.
         while let Some(chunk) = chunks.try_next().await? {
-            let recipes = maker.push(chunk).await?;
-            drop(sizes.unbounded_send(maker.sizes[maker.sizes.len() - 1]));
-            let Some(recipes) = recipes else { continue };
+            let NewRecipe { recipe, full_segment } = maker.push(chunk.clone()).await?;
 
+            sources.update_copies(&mut inputs.sources);
+            let bytes = u32::try_from(chunk.len()).expect("a chunk is at most 2 MiB");
+            let chunk = RebuiltChunk::rebuild(sources, &inputs, recipe, bytes, Some(chunk)).await?;
+            for (source, list) in sources.lists.iter().enumerate() {
+                list.release_until(maker.passed_until(source));
+            }
+            drop(rebuilt.feed(chunk).await);
+
+            let Some(recipes) = full_segment else { continue };
             // It is not known yet whether the tracks hold enough of the file, so this avoids storing
             // most of it in vain.
-            if !sources.are_final.load(Relaxed) && !maker.is_promising() {
+            if !are_final.load(Relaxed) && !maker.is_promising() {
                 return Err(NotDerived::LittleGain);
             }
             drop(segments.send(ChunkedSegment::untimed(self.writer.chunks(recipes))).await);
         }
+        rebuilt.close_channel();
+
+        // A track may end with chunks that no recipe needs. The last recipes are written after them,
+        // since they may end the wait for a shared fsync.
+        for list in &sources.lists {
+            list.wait_for_end().await;
+        }
         if let Some(recipes) = maker.flush() {
             drop(segments.send(ChunkedSegment::untimed(self.writer.chunks(recipes))).await);
         }
-        Ok(())
+        sources.update_copies(&mut inputs.sources);
+        Ok(inputs)
     }
 
-    /// Rebuilds each chunk of the file once its recipe is stored.
-    async fn rebuild(
+    /// Adds the rebuilt chunks to the proof, several at a time.
+    async fn name_chunks(
         &self,
-        reader: &ChunkReader<'_, W::Node>,
-        sources: &Sources,
-        rest: &GrowingList,
-        sizes: mpsc::UnboundedReceiver<RecipeSize>,
-    ) -> Result<(RebuildInputs, RebuiltOriginal), NotDerived> {
-        let host = self.writer.host;
-        let read_spool: ReadSpool<'_> = Box::new(|at, bytes| host.read_file(at, bytes).boxed());
-        let spool = (self.method == ProofMethod::Spool).then_some(read_spool);
-        let mut proof = Proof::new(reader, sources.lists.len(), spool);
-
-        let copies = vec![ChunkList::default(); sources.lists.len()];
-        let mut inputs = RebuildInputs { rest: ChunkList::default(), sources: copies };
-        let mut steps = sizes.chunks(proof.step_chunks());
+        proof: &mut Proof<'_, W::Node>,
+        rebuilt: mpsc::Receiver<RebuiltChunk>,
+        are_final: &AtomicBool,
+    ) -> Result<(), NotDerived> {
+        let mut steps = rebuilt.chunks(proof.step_chunks());
         while let Some(step) = steps.next().await {
-            rest.wait_for_bytes(proof.rest_bytes_for(&step)).await;
-            update_rebuild_inputs(&mut inputs, rest, sources);
-
-            let step_bytes = step.iter().map(|size| size.chunk_bytes as usize).sum();
-            let _memory = host.reserve_memory(step_bytes).await;
-            proof.step(&inputs, &step).await?;
-            if sources.are_final.load(Relaxed) {
-                host.on_event(UploadEvent::Progress(proof.bytes()));
+            proof.step(step).await?;
+            if are_final.load(Relaxed) {
+                self.writer.host.on_event(UploadEvent::Progress(proof.bytes()));
             }
         }
-
-        // A track may end with chunks that no recipe needs.
-        for list in &sources.lists {
-            list.wait_for_bytes(u64::MAX).await;
-        }
-        update_rebuild_inputs(&mut inputs, rest, sources);
-        Ok((inputs, proof.finish()))
-    }
-}
-
-fn update_rebuild_inputs(inputs: &mut RebuildInputs, rest: &GrowingList, sources: &Sources) {
-    rest.update_copy(&mut inputs.rest);
-    for (list, copy) in sources.lists.iter().zip(&mut inputs.sources) {
-        list.update_copy(copy);
+        Ok(())
     }
 }
 

@@ -1,4 +1,4 @@
-//! From a received file to a playable video: take the upload over, probe the file, convert the
+//! From a received file to a playable video: get a ballot, probe the file, convert the
 //! tracks, derive the original from them, commit. If the original is not derived, it is stored as
 //! early as possible.
 //!
@@ -30,6 +30,7 @@ use vsd_core_cluster::{
     derive::{
         error::NotDerived,
         policy::{expected_saving, is_deriving_on, sources_among},
+        proof::ProofMethod,
         received::ReceivedFile,
     },
 };
@@ -47,7 +48,8 @@ use super::{
     host::{ProcessError, ProcessingStage, UploadEvent, unless_cancelled},
     index::index_commands,
     lease::{UploadRole, keep_lease, upload_role},
-    original::{Derivation, ExpectedFile, OriginalFile, ProofMethod, StoredRecipes},
+    original::{Derivation, ExpectedFile, OriginalFile, StoredRecipes},
+    parts::CommitMode,
     rescue::{Rescue, rescue_tracks},
     sidecar::{Sidecar, empty_tracks},
     stored_part::StoredPart,
@@ -83,6 +85,7 @@ pub enum UploadOutcome {
 struct History {
     /// This node has not received the file, and fetches the stored original.
     is_guest: bool,
+    has_begun: bool,
     probe_crashes: u32,
     /// After ffmpeg or ffprobe was killed, all further attempts run alone.
     sharing: Sharing,
@@ -237,7 +240,7 @@ async fn is_over<W: UploadHost>(host: &W, upload: UploadId) -> bool {
     })
 }
 
-/// Checks that this node may process the upload, takes it over, and processes it.
+/// Checks that this node may process the upload, gets a ballot for it, and processes it.
 async fn attempt<W: UploadHost>(
     host: &W,
     upload: UploadId,
@@ -263,11 +266,31 @@ async fn attempt<W: UploadHost>(
         host.check_spool_space(bytes).map_err(AttemptError::Decline)?;
         history.is_guest = true;
     }
-    Attempt::begin(host, upload).await?.finish(history).await
+
+    // The ballot of an upload that was only just received has no parts and no writer to stop.
+    let is_first_attempt = !std::mem::replace(&mut history.has_begun, true);
+    let is_own = record.node == host.node().node_id();
+    let is_fresh = is_own && matches!(record.phase, UploadPhase::Received { .. });
+    let ballot = if is_first_attempt && is_fresh && host.claim_unused_ballot() {
+        host.on_event(UploadEvent::FirstBallotUsed(record.ballot));
+        record.ballot
+    } else {
+        take_over(host, upload).await?
+    };
+    Attempt::begin(host, upload, ballot).await?.finish(history).await
+}
+
+/// Gets a higher ballot, which stops all earlier attempts.
+async fn take_over<W: UploadHost>(host: &W, upload: UploadId) -> Result<Ballot, AttemptError> {
+    let take = Command::UploadTakeOver { upload, node: host.node().node_id() };
+    match host.node().propose(take).await?.into_result().map_err(Failure::from)? {
+        Response::Opened { ballot, .. } => Ok(ballot),
+        _ => Err(AttemptError::NotOurs),
+    }
 }
 
 /// One attempt with its own ballot.
-struct Attempt<'a, W> {
+struct Attempt<'a, W: UploadHost> {
     host: &'a W,
     record: UploadRecord,
     writer: TrackWriter<'a, W>,
@@ -279,14 +302,7 @@ struct Attempt<'a, W> {
 }
 
 impl<'a, W: UploadHost> Attempt<'a, W> {
-    /// Takes the upload over, which stops all earlier attempts.
-    async fn begin(host: &'a W, upload: UploadId) -> Result<Self, AttemptError> {
-        let take = Command::UploadTakeOver { upload, node: host.node().node_id() };
-        let opened = host.node().propose(take).await?.into_result().map_err(Failure::from)?;
-        let Response::Opened { ballot, asset, version, scheme, since, .. } = opened else {
-            return Err(AttemptError::NotOurs);
-        };
-
+    async fn begin(host: &'a W, upload: UploadId, ballot: Ballot) -> Result<Self, AttemptError> {
         let state = host.node().linearizable_state().await?;
         let view = state.view();
         let record = view.upload(upload)?.ok_or(AttemptError::NotOurs)?;
@@ -296,13 +312,21 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             return Err(AttemptError::NotOurs);
         };
 
+        let asset = view.asset(record.asset)?.ok_or(AttemptError::NotOurs)?;
         let layout = view
-            .layout(since)?
+            .layout(record.since)?
             .ok_or_else(|| internal("the layout that this upload writes to no longer exists"))?;
-        let scheme = writable_scheme(host.node(), &view, scheme, &layout)?;
-        let target = WriteTarget { asset, version, ballot, scheme, layout };
-        let writer = TrackWriter::new(host, target, ReplicaCheck::Crc);
+        let scheme = writable_scheme(host.node(), &view, asset.scheme, &layout)?;
+        let target =
+            WriteTarget { asset: asset.id, version: record.version, ballot, scheme, layout };
+
         let upgrade = view.upgrade()?;
+        let mode = if upgrade.supports(Feature::BatchResponses) {
+            CommitMode::Deferred
+        } else {
+            CommitMode::Immediate
+        };
+        let writer = TrackWriter::with_mode(host, target, ReplicaCheck::Crc, mode);
         Ok(Self {
             host,
             record,
@@ -329,7 +353,14 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
 
     /// Runs the steps, and ends the upload if the file is invalid or there is no room for it.
     async fn finish(self, history: &mut History) -> Result<(), AttemptError> {
-        match self.steps(history).await {
+        let ended = self.steps(history).await;
+
+        // The next attempt keeps the tracks that are made, so their parts have to be in the log.
+        if ended.is_err() && !self.flush_parts().await {
+            history.conversion = None;
+        }
+
+        match ended {
             Err(AttemptError::Rejected(failure)) => self.reject(failure).await,
             // Another node may have enough room to finish it.
             Err(AttemptError::Retry(failure))
@@ -343,6 +374,11 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             }
             ended => ended,
         }
+    }
+
+    /// Whether all parts of this attempt are in the log now.
+    async fn flush_parts(&self) -> bool {
+        matches!(unless_cancelled(self.host, self.writer.parts.flush()).await, Ok(Ok(())))
     }
 
     async fn steps(&self, history: &mut History) -> Result<(), AttemptError> {
@@ -685,19 +721,24 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         sidecars: &[Track],
         Derivation { original, rest }: Derivation,
     ) -> Result<(), AttemptError> {
-        self.store_indexes(conversion).await?;
+        // The last pages of the index share the entry of the commit.
+        let mut indexes = index_commands(self.asset(), &conversion.made);
+        let mut commands = Vec::from_iter(indexes.pop());
+        for command in indexes {
+            self.propose(command).await?;
+        }
 
         let mut tracks = conversion.tracks_with(sidecars);
         tracks.push(rest);
         self.host.review_audience().await?;
-        let commit = Command::CommitDerived {
+        commands.push(Command::CommitDerived {
             upload: self.record.id,
             ballot: self.ballot(),
             source: self.describe_source(conversion),
             original: Box::new(original),
             tracks,
-        };
-        self.propose(commit).await.map(drop)
+        });
+        self.propose_together(commands).await.map(drop)
     }
 
     /// Ends the upload with these tracks. `failure` says why there are none.
@@ -735,7 +776,12 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
     }
 
     async fn propose(&self, command: Command) -> Result<Response, AttemptError> {
-        let refused = match self.host.node().propose(command).await?.into_result() {
+        self.propose_together(vec![command]).await
+    }
+
+    /// Proposes the commands in one entry with the parts that wait. Returns the response to the last.
+    async fn propose_together(&self, commands: Vec<Command>) -> Result<Response, AttemptError> {
+        let refused = match self.writer.parts.propose(commands).await?.into_result() {
             Ok(response) => return Ok(response),
             Err(refused) => Failure::from(refused),
         };

@@ -46,6 +46,10 @@ pub trait UploadHost: MediaHost {
     /// What was found when the file was hashed, if this process has done that.
     fn received(&self) -> Option<ReceivedFile>;
 
+    /// Whether this process has found the upload still receiving, so that nothing was written under
+    /// its ballot. It returns `true` only once.
+    fn claim_unused_ballot(&self) -> bool;
+
     /// Waits for the end of the upload's head start, if it has one, and takes its result.
     fn take_head_start(&self) -> impl Future<Output = Option<HeadStart>> + Send;
 

@@ -21,28 +21,32 @@ use vs_core::{
     id::{AssetId, Ballot, Version},
     layout::{Layout, Scheme},
     limit::STRIPE_DATA_MAX,
-    manifest::{MisplacedReplica, Part, Segment, StripeParity, Track},
+    manifest::{MisplacedReplica, Part, PartRef, Segment, StripeParity, Track},
+    read::chunk_list::ChunkList,
     sync::lock,
 };
 use vsd_core_cluster::{
     cluster::{
-        NodeHost,
+        MetaState, NodeHost,
+        read::require_part,
         track_builder::{EncodedGroup, EncodedPart, StoredGroup, TrackBuilder, split_into_chunks},
-        write::{store_group, with_retries, with_retries_while_writable},
+        write::{FirstWrite, store_group, with_retries_while_writable},
     },
     derive::growing_list::GrowingList,
 };
-use vsd_core_state::meta::Command;
 
 use super::{
     host::{ProcessingStage, TrackHost, UploadEvent},
     naming::{Batch, Namer},
+    parts::{CommitMode, HeldPart, PartLog},
     write_dedup::WriteDedup,
 };
 
 /// Chunks of one track in flight, without parity. Two stripes, so that one is encoded while the
 /// other is written.
 const IN_FLIGHT_MAX: usize = 2 * STRIPE_DATA_MAX;
+/// The same for a track whose chunks [wait for a shared fsync](Follower::shares_fsync).
+const WAITING_FOR_FSYNC_MAX: usize = 32;
 
 /// A converted segment.
 #[derive(Debug)]
@@ -81,25 +85,25 @@ pub(crate) struct WriteTarget {
     pub(crate) layout: Layout,
 }
 
-/// An encoded manifest part that is not in the log yet. Its chunks are stored.
+/// Somebody who reads a track while it is written.
 #[derive(Debug)]
-pub(crate) struct HeldPart {
-    track: String,
-    bytes: Vec<u8>,
+pub(crate) struct Follower {
+    pub(crate) list: Arc<GrowingList>,
+    /// Whether the follower writes a chunk of its own right after the track's last one. The track's
+    /// chunks then wait to share their fsync with it.
+    pub(crate) shares_fsync: bool,
 }
 
 /// Writes the tracks of one version.
-#[derive(Debug)]
-pub(crate) struct TrackWriter<'a, W> {
+pub(crate) struct TrackWriter<'a, W: TrackHost> {
     pub(crate) host: &'a W,
     pub(crate) target: WriteTarget,
     check: ReplicaCheck,
     /// Tracks with committed parts under this ballot. Those parts cannot change.
     committed: Mutex<BTreeSet<String>>,
-    /// Set if parts are held back instead of committed.
-    held: Option<Mutex<Vec<HeldPart>>>,
-    /// The lists that the next write of a track fills, by its name.
-    followers: Mutex<BTreeMap<String, Arc<GrowingList>>>,
+    pub(crate) parts: PartLog<'a, W::Node>,
+    /// Who follows the next write of a track, by its name.
+    followers: Mutex<BTreeMap<String, Follower>>,
 }
 
 /// The share of the memory budget that a segment holds, until its last group is stored.
@@ -117,29 +121,45 @@ enum WriterEvent<W: TrackHost> {
 
 impl<'a, W: TrackHost> TrackWriter<'a, W> {
     pub(crate) fn new(host: &'a W, target: WriteTarget, check: ReplicaCheck) -> Self {
-        let (committed, followers) = Default::default();
-        Self { host, target, check, committed, held: None, followers }
+        Self::with_mode(host, target, check, CommitMode::Immediate)
     }
 
-    /// A writer like this one that [holds its parts back](Self::into_held_parts). That is for work
-    /// which may come to nothing, since a committed part cannot be taken back.
-    pub(crate) fn holding(&self) -> Self {
+    pub(crate) fn with_mode(
+        host: &'a W,
+        target: WriteTarget,
+        check: ReplicaCheck,
+        mode: CommitMode,
+    ) -> Self {
+        let parts = PartLog::new(host.node(), target.asset, target.version, target.ballot, mode);
         Self {
-            held: Some(Mutex::default()),
-            ..Self::new(self.host, self.target.clone(), self.check)
+            host,
+            target,
+            check,
+            committed: Mutex::default(),
+            parts,
+            followers: Mutex::default(),
         }
+    }
+
+    /// A writer like this one that [holds its parts back](CommitMode::Held).
+    pub(crate) fn holding(&self) -> Self {
+        Self::with_mode(self.host, self.target.clone(), self.check, CommitMode::Held)
     }
 
     /// The parts that it has held back, in order.
     pub(crate) fn into_held_parts(self) -> Vec<HeldPart> {
-        self.held.map(|held| std::mem::take(&mut *lock(&held))).unwrap_or_default()
+        self.parts.into_waiting()
     }
 
-    /// The chunks that the next write of this track stores, as it stores them.
-    pub(crate) fn follow(&self, track: &str) -> Arc<GrowingList> {
-        let list = Arc::<GrowingList>::default();
-        lock(&self.followers).insert(track.to_owned(), Arc::clone(&list));
-        list
+    /// Has the next write of this track fill the follower's list.
+    pub(crate) fn follow(&self, track: &str, follower: Follower) {
+        lock(&self.followers).insert(track.to_owned(), follower);
+    }
+
+    /// The list of a track's follower, if it has one, and whether that [shares its fsync](Follower::shares_fsync).
+    fn take_follower(&self, track: &str) -> (Option<Arc<GrowingList>>, bool) {
+        let follower = lock(&self.followers).remove(track);
+        follower.map_or((None, false), |follower| (Some(follower.list), follower.shares_fsync))
     }
 
     /// Reports a stage, with the members of a group that have a node and how many are a quorum.
@@ -168,7 +188,8 @@ impl<'a, W: TrackHost> TrackWriter<'a, W> {
     ) -> Result<Track, Failure> {
         let WriteTarget { asset, ballot, scheme, .. } = self.target;
         let name = track.name.clone();
-        let follower = lock(&self.followers).remove(&name);
+        let (list, shares_fsync) = self.take_follower(&name);
+        let in_flight_max = if shares_fsync { WAITING_FOR_FSYNC_MAX } else { IN_FLIGHT_MAX };
         let empty_part = Part::empty(&track, 0, 0);
         let once = WriteDedup::default();
 
@@ -185,18 +206,22 @@ impl<'a, W: TrackHost> TrackWriter<'a, W> {
         let mut is_made = false;
 
         loop {
-            while in_flight < IN_FLIGHT_MAX
+            while in_flight < in_flight_max
                 && let Some((group, memory)) = waiting.pop_front()
             {
                 in_flight += group.group.data_count;
-                writing.push(self.write_group(group, memory, &once));
+                let is_more_coming = shares_fsync && in_flight < in_flight_max;
+                writing.push(self.write_group(group, memory, is_more_coming, &once));
             }
             // Parts are committed one at a time, which keeps them in order.
             if committing.is_empty() {
                 committing.extend(sealed.pop_front().map(|part| self.commit(&name, part.bytes)));
             }
-            let is_idle = namer.is_empty() && writing.is_empty() && committing.is_empty();
-            if is_made && is_idle {
+            let is_all_named = is_made && namer.is_empty();
+            if is_all_named && let Some(list) = &list {
+                list.end();
+            }
+            if is_all_named && writing.is_empty() && committing.is_empty() {
                 break;
             }
 
@@ -233,12 +258,18 @@ impl<'a, W: TrackHost> TrackWriter<'a, W> {
                         namer.push(group, None);
                     }
                 }
-                WriterEvent::Named(named) => waiting.extend(named?),
+                WriterEvent::Named(named) => {
+                    let named = named?;
+                    if let Some(list) = &list {
+                        named.iter().for_each(|(group, _)| add_to_list(list, &empty_part, group));
+                    }
+                    waiting.extend(named);
+                }
                 WriterEvent::Written(written) => {
                     let (no, group) = written?;
                     in_flight -= group.data.len();
-                    if let Some(follower) = &follower {
-                        follower.add_group(no, part_of_one_group(&empty_part, no, &group));
+                    if let Some(list) = &list {
+                        list.group_stored(no);
                     }
 
                     sealed.extend(builder.group_stored(no, group));
@@ -255,8 +286,8 @@ impl<'a, W: TrackHost> TrackWriter<'a, W> {
 
         drop((writing, committing));
         let (track, last) = builder.finish_with_hash(namer.finish());
-        if let Some(follower) = follower {
-            follower.complete(track.sha256);
+        if let Some(list) = list {
+            list.complete(track.sha256);
         }
         if let Some(part) = last {
             self.commit(&name, part.bytes).await?;
@@ -270,9 +301,10 @@ impl<'a, W: TrackHost> TrackWriter<'a, W> {
         &self,
         encoded: EncodedGroup,
         memory: SegmentMemory<W>,
+        is_more_coming: bool,
         once: &WriteDedup,
     ) -> Result<(u64, StoredGroup), Failure> {
-        let store = async || self.store(&encoded).await;
+        let store = async || self.store(&encoded, is_more_coming).await;
         let misplaced = once.write_once(encoded.part, encoded.group.key, store).await?;
         drop(memory);
 
@@ -280,14 +312,21 @@ impl<'a, W: TrackHost> TrackWriter<'a, W> {
         Ok((encoded.no, StoredGroup { data: data.to_vec(), parity: parity.to_vec(), misplaced }))
     }
 
-    async fn store(&self, encoded: &EncodedGroup) -> Result<Vec<MisplacedReplica>, Failure> {
+    async fn store(
+        &self,
+        encoded: &EncodedGroup,
+        is_more_coming: bool,
+    ) -> Result<Vec<MisplacedReplica>, Failure> {
         let EncodedGroup { group, members, crcs, .. } = encoded;
         let WriteTarget { asset, scheme, layout, .. } = &self.target;
-        let crcs = (self.check == ReplicaCheck::Crc).then_some(crcs.as_slice());
+        let first_write = match self.check {
+            ReplicaCheck::Crc => Some(FirstWrite { crcs, is_more_coming }),
+            ReplicaCheck::Sha256 => None,
+        };
 
         let node = self.host.node();
         with_retries_while_writable(node, *scheme, layout, || async {
-            let ended = store_group(node, *asset, group, members, crcs, layout).await;
+            let ended = store_group(node, *asset, group, members, first_write, layout).await;
             self.host.on_event(UploadEvent::GroupAttempted(ended.as_ref().err()));
             ended
         })
@@ -307,32 +346,47 @@ impl<'a, W: TrackHost> TrackWriter<'a, W> {
         Ok(())
     }
 
-    /// Writes an encoded manifest part to the log, unless parts are held back.
-    pub(crate) async fn commit(&self, track: &str, part: Vec<u8>) -> Result<(), Failure> {
+    /// Hands an encoded manifest part to the log, as the writer's [`CommitMode`] says.
+    pub(crate) async fn commit(&self, track: &str, bytes: Vec<u8>) -> Result<(), Failure> {
         lock(&self.committed).insert(track.to_owned());
-        if let Some(held) = &self.held {
-            lock(held).push(HeldPart { track: track.to_owned(), bytes: part });
-            return Ok(());
-        }
+        self.parts.add(HeldPart { track: track.to_owned(), bytes }).await
+    }
 
-        let WriteTarget { asset, version, ballot, .. } = self.target;
-        let put = Command::PartPut { asset, version, ballot, part };
-        let node = self.host.node();
-        with_retries(node, || async {
-            node.propose(put.clone()).await?.into_result()?;
-            Ok(())
-        })
-        .await
+    /// The chunks of these tracks as their parts list them, whether those are in the log or wait for it.
+    pub(crate) async fn list_each(&self, tracks: &[&Track]) -> Result<Vec<ChunkList>, Failure> {
+        let WriteTarget { asset, version, .. } = self.target;
+
+        // The waiting parts are taken first, since one may enter the log meanwhile.
+        let find_waiting = |part: &PartRef| Part::decode(&self.parts.find_waiting(part.hash)?).ok();
+        let waiting: Vec<Vec<_>> =
+            tracks.iter().map(|track| track.parts.iter().map(find_waiting).collect()).collect();
+        let state = self.host.node().linearizable_state().await?;
+
+        let mut lists = Vec::new();
+        for (track, waiting) in tracks.iter().zip(waiting) {
+            let mut list = ChunkList::default();
+            for (no, part) in waiting.into_iter().enumerate() {
+                match part {
+                    Some(part) => list.push(part),
+                    None => list.push(require_part(&state.view(), asset, version, track, no)?),
+                }
+            }
+            lists.push(list);
+        }
+        Ok(lists)
     }
 }
 
-/// A part from which a reader finds the chunks of this group, before their real part is complete.
-fn part_of_one_group(empty: &Part, no: u64, group: &StoredGroup) -> Part {
-    let parity = StripeParity { stripe: no, chunks: group.parity.clone() };
-    Part {
-        segments: vec![Segment { start_us: 0, duration_us: 0, chunks: group.data.clone() }],
-        parity: if group.parity.is_empty() { Vec::new() } else { vec![parity] },
-        misplaced: group.misplaced.clone(),
-        ..empty.clone()
+/// Lists a group with a part of its own, from which a reader finds its chunks before their real part
+/// is complete. That names no handoff nodes, which a reader asks last.
+fn add_to_list(list: &GrowingList, empty: &Part, encoded: &EncodedGroup) {
+    let EncodedGroup { no, group, members, .. } = encoded;
+    let (data, parity) = group.members.split_at(group.data_count);
+
+    let mut part = empty.clone();
+    part.segments.push(Segment { start_us: 0, duration_us: 0, chunks: data.to_vec() });
+    if !parity.is_empty() {
+        part.parity.push(StripeParity { stripe: *no, chunks: parity.to_vec() });
     }
+    list.add_group(*no, part, &members[..group.data_count]);
 }

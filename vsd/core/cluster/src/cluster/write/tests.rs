@@ -452,3 +452,94 @@ fn nodes_of_a_newer_layout_can_be_handoffs() {
     asked.sort_unstable();
     assert_eq!(asked, [1, 4, 5].map(NodeId));
 }
+
+/// A write of three replicas by the first of three nodes, with the two nodes of its chain.
+fn chained_write() -> (GroupWrite, [NodeId; 2]) {
+    let layout = layout(&[DesiredState::In; 3]);
+    let mut write = GroupWrite::new(ChunkGroup::replicated(chunk(0), 3), &layout, &layout);
+    let chain = write.begin_chain(NodeId(1), |_| NodeState::Up).expect("two nodes are remote");
+
+    assert_eq!(nodes_put_at(&mut write, Duration::ZERO), [NodeId(1)]);
+    write.on_answer(NodeId(1), PutOutcome::Durable, Duration::ZERO);
+    (write, chain.try_into().expect("two nodes are remote"))
+}
+
+/// The nodes that get a PUT in the next step, while all are up.
+fn nodes_put_at(write: &mut GroupWrite, now: Duration) -> Vec<NodeId> {
+    let WriteStep::Wait { puts, .. } = write.next(now, |_| NodeState::Up) else {
+        panic!("the write has ended");
+    };
+    puts.iter().map(|put| put.node).collect()
+}
+
+#[test]
+fn a_chain_that_answers_for_all_its_nodes_needs_no_further_put() {
+    let (mut write, [first, second]) = chained_write();
+    write.on_chain_answer(second, PutOutcome::Durable, Duration::ZERO);
+    assert_eq!(nodes_put_at(&mut write, Duration::ZERO), []);
+
+    write.on_chain_answer(first, PutOutcome::Durable, Duration::ZERO);
+    let step = write.next(Duration::ZERO, |_| NodeState::Up);
+    assert_eq!(step, WriteStep::Stored { misplaced: Vec::new() });
+}
+
+#[test]
+fn a_node_that_the_chain_does_not_answer_for_gets_its_own_put() {
+    let (mut write, [first, second]) = chained_write();
+    write.on_chain_answer(first, PutOutcome::Durable, Duration::ZERO);
+    write.on_chain_end();
+    assert_eq!(nodes_put_at(&mut write, Duration::ZERO), [second]);
+}
+
+#[test]
+fn a_node_that_has_failed_in_the_chain_gets_its_own_put() {
+    let (mut write, [first, _]) = chained_write();
+    write.on_chain_answer(first, PutOutcome::Failed("reset".to_owned()), Duration::ZERO);
+    assert_eq!(nodes_put_at(&mut write, Duration::ZERO), [first]);
+}
+
+#[test]
+fn a_chain_that_hangs_is_bypassed() {
+    let (mut write, [_, second]) = chained_write();
+    assert_eq!(nodes_put_at(&mut write, CHAIN_TIMEOUT / 2), []);
+    assert_eq!(nodes_put_at(&mut write, CHAIN_TIMEOUT), [second]);
+}
+
+#[test]
+fn a_silent_node_of_a_chain_is_bypassed_at_once() {
+    let (mut write, [first, second]) = chained_write();
+    let state_of = |node| if node == first { NodeState::Suspect } else { NodeState::Up };
+
+    let WriteStep::Wait { puts, .. } = write.next(Duration::from_millis(1), state_of) else {
+        panic!("the write has ended");
+    };
+    assert_eq!(puts, [MemberPut { node: second, member: 0 }]);
+}
+
+#[test]
+fn a_chain_cannot_answer_for_a_node_outside_it() {
+    let layout = layout(&[DesiredState::In; 3]);
+    let mut write = GroupWrite::new(ChunkGroup::replicated(chunk(0), 3), &layout, &layout);
+    write.begin_chain(NodeId(1), |_| NodeState::Up);
+    nodes_put_at(&mut write, Duration::ZERO);
+
+    write.on_chain_answer(NodeId(1), PutOutcome::Durable, Duration::ZERO);
+    assert_eq!(write.stored_count(), 0);
+}
+
+#[test]
+fn the_nodes_take_turns_as_the_first_of_a_chain() {
+    let layout = layout(&[DesiredState::In; 3]);
+    let first_of = |n| {
+        let mut write = GroupWrite::new(ChunkGroup::replicated(chunk(n), 3), &layout, &layout);
+        write.begin_chain(NodeId(1), |_| NodeState::Up).expect("two nodes are remote")[0]
+    };
+    assert_eq!(BTreeSet::from_iter((0..20).map(first_of)), [NodeId(2), NodeId(3)].into());
+}
+
+#[test]
+fn a_stripe_has_no_chain() {
+    let layout = layout(&[DesiredState::In; 5]);
+    let mut write = GroupWrite::new(stripe(3), &layout, &layout);
+    assert_eq!(write.begin_chain(NodeId(1), |_| NodeState::Up), None);
+}

@@ -162,8 +162,8 @@ pub enum Command {
     Upgrade {
         version: u32,
     },
-    /// Commands that waited for the log at the same time. Each is applied or rejected alone, in
-    /// this order.
+    /// Commands that waited for the log at the same time, or the last commands of an upload. Each is
+    /// applied or rejected alone, in this order.
     Batch {
         entries: Vec<CommandEntry>,
     },
@@ -586,7 +586,9 @@ impl Command {
             | Self::TrackCommit { .. }
             | Self::TrackAbort { .. }
             | Self::TrackRemove { .. } => 7,
-            Self::Batch { .. } => 6,
+            Self::Batch { entries } => {
+                entries.iter().map(|entry| entry.command.version()).fold(6, u32::max)
+            }
 
             Self::IndexPut { .. } => 5,
             Self::OriginalStored { sidecars, .. } if !sidecars.is_empty() => 5,
