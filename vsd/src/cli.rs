@@ -16,6 +16,7 @@ use vsd_base::{
     system::{exit_now, print},
 };
 use vsd_cluster::join::first_start::StartMode;
+use vsd_library::ffmpeg::sample_lister;
 
 use crate::{
     commands::{
@@ -257,6 +258,9 @@ pub fn manual() -> Manual {
 /// Runs the command line.
 #[must_use]
 pub fn main() -> ExitCode {
+    if std::env::args_os().skip(1).eq([sample_lister::CHILD_ARGUMENT]) {
+        return sample_lister::run_as_child().map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS);
+    }
     if completion::respond_if_asked(Program::Vsd, command) {
         return ExitCode::SUCCESS;
     }

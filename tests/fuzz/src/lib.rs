@@ -6,6 +6,7 @@ mod journal;
 pub mod manifests;
 mod mp4;
 mod rtmp;
+mod sample_table;
 mod texts;
 
 use vsd_core_engine::testing::fuzz::Decoder;
@@ -32,6 +33,7 @@ impl Parser {
             "object-key" => texts::accepts_object_key,
             "recipe" => manifests::accepts_recipe,
             "rtmp" => rtmp::accepts,
+            "sample-table" => sample_table::accepts,
             "subtitles" => texts::accepts_subtitles,
             "journal" => return Some(Self::Journal),
             _ => {

@@ -128,6 +128,12 @@ fn fragmented_mp4() {
     Target { runs: 2_000, ..target("mp4", Vec::new(), |_| false) }.run();
 }
 
+/// The corpus is the content of the `moov` of an MP4 and of a MOV.
+#[test]
+fn sample_tables() {
+    Target { runs: 5_000, ..target("sample-table", Vec::new(), |_| false) }.run();
+}
+
 #[test]
 fn journal_files() {
     Target { runs: 1_000, ..target("journal", Vec::new(), |_| false) }.run();

@@ -1,3 +1,4 @@
-//! Decoders of stored bytes. These tests start no node.
+//! Decoders of stored and uploaded bytes. These tests start no node.
 
 mod fuzz;
+mod remux;

@@ -7,4 +7,5 @@ pub(crate) mod encoding;
 mod everyday;
 mod hardware;
 mod pieces;
+mod remux;
 mod renditions;

@@ -998,7 +998,7 @@ fn a_library_without_accounts_does_not_answer_through_a_proxy() {
 /// How a secret would look if it were printed: as a link has it, in hexadecimal, and by `Debug`.
 fn spellings(secret: Secret) -> [String; 4] {
     let hex = secret.0.iter().map(|byte| format!("{byte:02x}")).collect();
-    let escaped = format!("{:?}", prost::bytes::Bytes::copy_from_slice(&secret.0));
+    let escaped = format!("{:?}", bytes::Bytes::copy_from_slice(&secret.0));
     [secret.reveal(), hex, format!("{:?}", secret.0), escaped[2..escaped.len() - 1].to_owned()]
 }
 

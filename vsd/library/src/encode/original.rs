@@ -21,6 +21,7 @@ use vsd_core_media::{
     upload::{
         ffmpeg_args::Excerpt,
         host::{MediaHost, ProcessError, TrackHost, UploadEvent},
+        remux::{Unusual, table::SampleTable},
         track_plan::{MediaPlan, TrackPlan},
     },
 };
@@ -135,6 +136,14 @@ impl MediaHost for OriginalHost {
 
     async fn probe(&self) -> Result<MediaPlan, ProcessError> {
         self.tools.ffmpeg.probe(&self.file.url).await
+    }
+
+    fn lists_samples(&self) -> bool {
+        self.tools.ffmpeg.is_replaceable()
+    }
+
+    async fn list_samples(&self, index: Bytes) -> Result<SampleTable, Unusual> {
+        self.tools.ffmpeg.list_samples(index).await
     }
 
     async fn start_process(

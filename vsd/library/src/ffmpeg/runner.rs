@@ -20,12 +20,17 @@ use vsd_core_media::{
     upload::{
         ffmpeg_args::{Excerpt, FIRST_OUTPUT_FD, FfmpegVersion, pass_args},
         host::{ProcessError, Program},
+        remux::{Unusual, table::SampleTable},
         track_plan::{MediaPlan, TrackPlan},
     },
 };
 
-use super::child::{
-    ChildProcess, ChildReadError, ReadDeadline, common_args, ffmpeg_version, probe, program_missing,
+use super::{
+    child::{
+        ChildProcess, ChildReadError, ReadDeadline, common_args, ffmpeg_version, probe,
+        program_missing,
+    },
+    sample_lister::list_in_child,
 };
 
 /// Read from ffmpeg at a time.
@@ -54,6 +59,16 @@ impl FfmpegRunner {
     #[boxed]
     pub async fn probe(&self, input: &str) -> Result<MediaPlan, ProcessError> {
         probe(&self.media, input).await
+    }
+
+    /// Whether our remuxer may take the place of ffmpeg. An owner who has named a program gets that one.
+    pub(crate) fn is_replaceable(&self) -> bool {
+        self.media.ffmpeg == MediaConfig::default().ffmpeg
+    }
+
+    /// Lists the samples of an MP4, from the content of its `moov` box.
+    pub(crate) async fn list_samples(&self, index: Bytes) -> Result<SampleTable, Unusual> {
+        list_in_child(&self.media, index).await
     }
 
     /// Starts a pass that makes these tracks of the file at this URL.

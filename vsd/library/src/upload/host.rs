@@ -18,6 +18,7 @@ use vsd_core_media::upload::{
     ffmpeg_args::Excerpt,
     head_start::HeadStart,
     host::{MediaHost, ProcessError, ProcessingStage, TrackHost, UploadEvent},
+    remux::{Unusual, table::SampleTable},
     sidecar::Sidecar,
     track_plan::{MediaPlan, TrackPlan},
     upload_host::{Sharing, UploadHost},
@@ -201,6 +202,14 @@ impl MediaHost for DaemonUploadHost {
         self.uploader.inner.ffmpeg.probe(input).await
     }
 
+    fn lists_samples(&self) -> bool {
+        self.uploader.inner.ffmpeg.is_replaceable()
+    }
+
+    async fn list_samples(&self, index: Bytes) -> Result<SampleTable, Unusual> {
+        self.uploader.inner.ffmpeg.list_samples(index).await
+    }
+
     async fn start_process(
         &self,
         plan: &MediaPlan,
@@ -276,6 +285,12 @@ impl TrackHost for DaemonUploadHost {
             }
             UploadEvent::ProcessKilled { why } => {
                 tracing::warn!(%upload, why, "ffmpeg was killed; will retry")
+            }
+            UploadEvent::SampleTableUsed => {
+                self.uploader.inner.remuxed_passes.fetch_add(1, Relaxed);
+            }
+            UploadEvent::SampleTableDeclined(why) => {
+                tracing::debug!(%upload, why, "the file is not an ordinary MP4; ffmpeg converts it")
             }
             UploadEvent::Fallback { track, why, means } => {
                 tracing::info!(

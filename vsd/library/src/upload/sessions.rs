@@ -187,6 +187,8 @@ pub(super) struct Inner {
     upload_slots: Slots,
     /// Uploads whose tracks were made while they arrived.
     pub(super) head_starts_used: AtomicU64,
+    /// Passes that have made tracks without ffmpeg.
+    pub(super) remuxed_passes: AtomicU64,
     memory_budget: Arc<Semaphore>,
     pub(super) tasks: TaskTracker,
     pub(super) stop: CancellationToken,
@@ -198,6 +200,7 @@ impl Uploader {
             spool: Spool::new(options.spool.clone(), options.keys.clone()),
             upload_slots: Slots::new(options.concurrency),
             head_starts_used: 0.into(),
+            remuxed_passes: 0.into(),
             memory_budget: Arc::new(Semaphore::new(BUDGET_UNITS)),
             live: Mutex::default(),
             running: Mutex::default(),
@@ -400,6 +403,11 @@ impl Uploader {
             "upload_head_starts_total",
             "Uploads whose tracks were made while the file was still arriving.",
             self.inner.head_starts_used.load(Relaxed),
+        );
+        to.total(
+            "upload_remuxed_passes_total",
+            "Passes over an MP4 that made its tracks from its table of samples, without ffmpeg.",
+            self.inner.remuxed_passes.load(Relaxed),
         );
         to.total(
             "uploads_processing",

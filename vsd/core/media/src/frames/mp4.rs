@@ -12,12 +12,16 @@ use crate::codec::audio::samples_in;
 
 pub(super) const VIDEO_TRACK: u32 = 1;
 const AUDIO_TRACK: u32 = 2;
+const COPIED_TRACK: u32 = 1;
 pub(crate) const VIDEO_TIMESCALE: u32 = 90_000;
+pub(crate) const MOVIE_TIMESCALE: u32 = 1_000;
 
 /// 1.0 with 16 bits on each side of the point.
 pub(crate) const ONE: u32 = 1 << 16;
 pub(crate) const FULL_VOLUME: u32 = 1 << 24;
 pub(crate) const IDENTITY_MATRIX: [u32; 9] = [ONE, 0, 0, 0, ONE, 0, 0, 0, 1 << 30];
+/// The media time of an edit that shows nothing.
+pub(crate) const EMPTY_EDIT: u32 = u32::MAX;
 pub(crate) const VERSION_1: u32 = 1 << 24;
 /// The first field of every `trun`: it has the offset of its data, and all four columns.
 pub(super) const RUN_FORMAT: u32 = VERSION_1 | 0xf01;
@@ -36,15 +40,52 @@ pub fn to_us(ticks: u64, timescale: u32) -> u64 {
 /// The init segment of one track or of both.
 pub fn init(video: Option<&VideoFormat>, audio: Option<&AudioFormat>) -> Bytes {
     let tracks: Vec<_> =
-        video.map(Track::video).into_iter().chain(audio.map(Track::audio)).collect();
+        video.map(|it| Track::video(it, &[])).into_iter().chain(audio.map(Track::audio)).collect();
     let traks: Vec<_> = tracks.iter().flat_map(Track::trak).collect();
     movie(&traks, tracks.iter().map(|track| track.id), None)
 }
 
 /// The init segment of a video track whose fragments show every picture `delay` ticks too late.
 pub fn delayed_video_init(format: &VideoFormat, timescale: u32, delay: u32) -> Bytes {
-    let track = Track { timescale, delay, ..Track::video(format) };
+    let edits = EditList { delay: 0, skipped: delay };
+    let track = Track { timescale, edits, ..Track::video(format, &[]) };
     movie(&track.trak(), VIDEO_TRACK..=VIDEO_TRACK, None)
+}
+
+/// What a track that is copied from an uploaded file says of its samples.
+#[derive(Debug)]
+pub(crate) enum CopiedFormat {
+    /// `colour_boxes` follow the configuration in the sample entry.
+    Video {
+        format: VideoFormat,
+        matrix: [u32; 9],
+        colour_boxes: Bytes,
+    },
+    Audio(AudioFormat),
+}
+
+/// How the times in the fragments of a track are shifted.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct EditList {
+    /// Added, in ticks of [`MOVIE_TIMESCALE`].
+    pub(crate) delay: u32,
+    /// Subtracted, in ticks of the track.
+    pub(crate) skipped: u32,
+}
+
+/// The init segment of a copied track. Like ffmpeg's, it has the id 1 whatever its kind. Its brand tells it
+/// from a recording's, which alone can be [joined](joined_init).
+pub(crate) fn copied_init(format: &CopiedFormat, timescale: u32, edits: EditList) -> Bytes {
+    let track = match format {
+        CopiedFormat::Video { format, matrix, colour_boxes } => {
+            Track { matrix: *matrix, ..Track::video(format, colour_boxes) }
+        }
+        CopiedFormat::Audio(format) => Track::audio(format),
+    };
+    let trak = Track { id: COPIED_TRACK, timescale, edits, ..track }.trak();
+
+    let file_type = boxed(b"ftyp", &[b"iso5", &[0; 4], b"iso5iso6mp41"]);
+    [file_type, movie_box(&trak, COPIED_TRACK..=COPIED_TRACK, None)].concat().into()
 }
 
 /// One init segment from those of video and then audio. `None` unless [`init`] has written them.
@@ -61,26 +102,28 @@ pub fn joined_init(inits: &[&[u8]], duration_us: u64) -> Option<Bytes> {
 /// Builds an init segment around `traks`. Without `duration_us`, Firefox knows only the duration of
 /// the fragments that it has loaded.
 fn movie(traks: &[u8], ids: impl Iterator<Item = u32>, duration_us: Option<u64>) -> Bytes {
-    const TIMESCALE: u32 = 1_000;
+    let file_type = boxed(b"ftyp", &[b"iso6", &[0; 4], b"iso6mp41"]);
+    [file_type, movie_box(traks, ids, duration_us)].concat().into()
+}
 
-    let mehd = duration_us.map(|us| table(b"mehd", &[0, word(to_ticks(us, TIMESCALE))]));
+fn movie_box(traks: &[u8], ids: impl Iterator<Item = u32>, duration_us: Option<u64>) -> Vec<u8> {
+    let mehd = duration_us.map(|us| table(b"mehd", &[0, word(to_ticks(us, MOVIE_TIMESCALE))]));
     let defaults = ids.flat_map(|id| table(b"trex", &[0, id, 1, 0, 0, 0]));
     let mvex = boxed(b"mvex", &[&mehd.unwrap_or_default(), &Vec::from_iter(defaults)]);
 
-    let timing = [0, 0, 0, TIMESCALE, 0, ONE, FULL_VOLUME, 0, 0];
+    let timing = [0, 0, 0, MOVIE_TIMESCALE, 0, ONE, FULL_VOLUME, 0, 0];
     let mvhd =
         table(b"mvhd", &[&timing[..], &IDENTITY_MATRIX, &[0; 6], &[AUDIO_TRACK + 1]].concat());
-    let moov = boxed(b"moov", &[&mvhd, traks, &mvex]);
-    [boxed(b"ftyp", &[b"iso6", &[0; 4], b"iso6mp41"]), moov].concat().into()
+    boxed(b"moov", &[&mvhd, traks, &mvex])
 }
 
 /// What differs between the two kinds of `trak`.
 struct Track {
     id: u32,
     timescale: u32,
-    /// The offset that the track's edit list subtracts from all timestamps. With 0 there is no edit list.
-    delay: u32,
+    edits: EditList,
     volume: u32,
+    matrix: [u32; 9],
     size: [u32; 2],
     handler: &'static [u8; 4],
     media_header: Vec<u8>,
@@ -88,7 +131,8 @@ struct Track {
 }
 
 impl Track {
-    fn video(format: &VideoFormat) -> Self {
+    /// `more_boxes` follow the configuration in the sample entry.
+    fn video(format: &VideoFormat, more_boxes: &[u8]) -> Self {
         const DPI: u32 = 72 * ONE;
         const ONE_FRAME: &[u8] = &[0, 1];
         const NO_NAME: &[u8] = &[0; 32];
@@ -107,12 +151,16 @@ impl Track {
         Self {
             id: VIDEO_TRACK,
             timescale: VIDEO_TIMESCALE,
-            delay: 0,
+            edits: EditList::default(),
             volume: 0,
+            matrix: IDENTITY_MATRIX,
             size: [width * ONE, height * ONE],
             handler: b"vide",
             media_header: table(b"vmhd", &[1, 0, 0]),
-            sample_entry: boxed(entry, &[&fields, ONE_FRAME, NO_NAME, IN_COLOUR, &config]),
+            sample_entry: boxed(
+                entry,
+                &[&fields, ONE_FRAME, NO_NAME, IN_COLOUR, &config, more_boxes],
+            ),
         }
     }
 
@@ -134,8 +182,9 @@ impl Track {
         Self {
             id: AUDIO_TRACK,
             timescale: rate,
-            delay: 0,
+            edits: EditList::default(),
             volume: FULL_VOLUME,
+            matrix: IDENTITY_MATRIX,
             size: [0, 0],
             handler: b"soun",
             media_header: table(b"smhd", &[0, 0]),
@@ -158,10 +207,13 @@ impl Track {
         let mdhd = table(b"mdhd", &[0, 0, 0, self.timescale, 0, NO_LANGUAGE]);
         let hdlr = boxed(b"hdlr", &[&[0; 8], self.handler, &[0; 13]]);
         let identity = [IS_ENABLED, 0, 0, self.id, 0, 0, 0, 0, 0, self.volume];
-        let tkhd = table(b"tkhd", &[&identity[..], &IDENTITY_MATRIX, &self.size].concat());
-        let edts = match self.delay {
-            0 => Vec::new(),
-            delay => boxed(b"edts", &[&delay_edit(delay)]),
+        let tkhd = table(b"tkhd", &[&identity[..], &self.matrix, &self.size].concat());
+        let edts = match self.edits {
+            EditList { delay: 0, skipped: 0 } => Vec::new(),
+            EditList { delay: 0, skipped } => boxed(b"edts", &[&delay_edit(skipped)]),
+            EditList { delay, skipped } => {
+                boxed(b"edts", &[&table(b"elst", &[0, 2, delay, EMPTY_EDIT, ONE, 0, skipped, ONE])])
+            }
         };
         boxed(b"trak", &[&tkhd, &edts, &boxed(b"mdia", &[&mdhd, &hdlr, &minf])])
     }
@@ -260,6 +312,41 @@ fn write_fragment(
     frames: &[TimedSample<'_>],
     last_box: &[u8],
 ) -> Vec<u8> {
+    let head_of = |frame: &TimedSample<'_>| SampleHead {
+        bytes: word(frame.data.len()),
+        duration: frame.duration,
+        delay: frame.delay,
+        is_independent: frame.is_independent,
+    };
+    let heads: Vec<_> = frames.iter().map(head_of).collect();
+    let head = fragment_head(track, start_us, start, &heads, last_box);
+
+    let samples = frames.iter().map(|frame| frame.data);
+    Vec::from_iter(std::iter::once(&head[..]).chain(samples)).concat()
+}
+
+/// What a fragment says of a [`TimedSample`].
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct SampleHead {
+    pub(crate) bytes: u32,
+    pub(crate) duration: u32,
+    pub(crate) delay: i64,
+    pub(crate) is_independent: bool,
+}
+
+/// A fragment of a [copied track](copied_init) up to its samples, of which the first is decoded at the tick `start`.
+pub(crate) fn copied_fragment_head(timescale: u32, start: u64, frames: &[SampleHead]) -> Vec<u8> {
+    fragment_head(COPIED_TRACK, to_us(start, timescale), start, frames, &[])
+}
+
+/// The `moof` of a fragment, and the header of its `mdat`.
+fn fragment_head(
+    track: u32,
+    start_us: u64,
+    start: u64,
+    frames: &[SampleHead],
+    last_box: &[u8],
+) -> Vec<u8> {
     const BASE_IS_MOOF: u32 = 0x2_0000;
     const INDEPENDENT: u32 = 0x0200_0000;
     const DEPENDENT: u32 = 0x0101_0000;
@@ -267,7 +354,7 @@ fn write_fragment(
     let mut rows = Vec::new();
     for frame in frames {
         rows.put_u32(frame.duration);
-        rows.put_u32(word(frame.data.len()));
+        rows.put_u32(frame.bytes);
         rows.put_u32(if frame.is_independent { INDEPENDENT } else { DEPENDENT });
         rows.put_int(frame.delay, 4);
     }
@@ -282,8 +369,11 @@ fn write_fragment(
         boxed(b"moof", &[&mfhd, &traf, last_box])
     };
 
-    let samples: Vec<_> = frames.iter().map(|frame| frame.data).collect();
-    [moof(moof(0).len() + BOX_HEADER_BYTES), boxed(b"mdat", &samples)].concat()
+    let sample_bytes: usize = frames.iter().map(|frame| frame.bytes as usize).sum();
+    let mut head = moof(moof(0).len() + BOX_HEADER_BYTES);
+    head.put_u32(word(BOX_HEADER_BYTES + sample_bytes));
+    head.put_slice(b"mdat");
+    head
 }
 
 pub(crate) fn boxed(kind: &[u8; 4], parts: &[&[u8]]) -> Vec<u8> {

@@ -20,7 +20,8 @@ use super::{
     cutter::TrackError,
     find_trim::{TrimError, find_trim},
     host::{MediaHost, ProcessError, ProcessingStage, UploadEvent, unless_cancelled},
-    pass::{FinishedTrack, PassError, run_pass},
+    pass::{FinishedTrack, PassError, PassOutcome, TrackMaker, run_pass},
+    remux::timeline::may_be_ordinary,
     track_plan::{MediaPlan, TrackPlan},
     unplayable::UnplayableCause,
     writer::TrackWriter,
@@ -57,6 +58,8 @@ pub(crate) struct Conversion {
     pub(crate) media: MediaPlan,
     /// The tracks of each pass that is left. The last one is next.
     passes: Vec<Vec<TrackPlan>>,
+    /// Our remuxer has failed on the file, so ffmpeg runs all passes.
+    is_unusual: bool,
     restarts: u32,
     was_killed: bool,
     /// Why no track is made, after ffmpeg was killed twice.
@@ -81,6 +84,7 @@ impl Conversion {
         Self {
             passes: if tracks.is_empty() { Vec::new() } else { vec![tracks] },
             media,
+            is_unusual: false,
             restarts: 0,
             was_killed: false,
             abandoned: None,
@@ -135,12 +139,16 @@ impl Conversion {
                 continue;
             }
 
+            let maker = self.maker_of(host, &tracks);
+
             // `next` are the passes that take the place of this one.
-            let next = match run_pass(writer, &self.media, &tracks, file_bytes).await {
-                Ok(pass) => {
-                    self.made.extend(pass.made);
-                    self.had_read_errors |= pass.had_read_errors;
-                    vec![self.fall_back(host, pass.failed)]
+            let next = match run_pass(writer, maker, &self.media, &tracks, file_bytes).await {
+                Ok(pass) => vec![self.take_outcome(host, maker, pass)],
+                Err(PassError::Process(ProcessError::Failed(why)))
+                    if maker == TrackMaker::Remuxer =>
+                {
+                    self.leave_to_ffmpeg(host, &why);
+                    continue;
                 }
                 Err(
                     PassError::Interrupted(failure)
@@ -196,6 +204,41 @@ impl Conversion {
 
         self.made.sort_by_key(|made| (made.track.kind == TrackKind::Poster, made.stream));
         Ok(())
+    }
+
+    fn maker_of(&self, host: &impl MediaHost, tracks: &[TrackPlan]) -> TrackMaker {
+        if host.lists_samples() && !self.is_unusual && may_be_ordinary(&self.media, tracks) {
+            TrackMaker::Remuxer
+        } else {
+            TrackMaker::Ffmpeg
+        }
+    }
+
+    /// Keeps the tracks that a pass has made, and returns those that need another pass.
+    fn take_outcome(
+        &mut self,
+        host: &impl MediaHost,
+        maker: TrackMaker,
+        pass: PassOutcome,
+    ) -> Vec<TrackPlan> {
+        self.made.extend(pass.made);
+        self.had_read_errors |= pass.had_read_errors;
+
+        if maker == TrackMaker::Remuxer {
+            // No track is transcoded unless ffmpeg cannot copy it either.
+            let failure = pass.failed.iter().find(|(_, error)| *error != TrackError::HiddenStart);
+            if let Some((_, error)) = failure {
+                self.leave_to_ffmpeg(host, &error.to_string());
+                return pass.failed.into_iter().map(|(plan, _)| plan).collect();
+            }
+            host.on_event(UploadEvent::SampleTableUsed);
+        }
+        self.fall_back(host, pass.failed)
+    }
+
+    fn leave_to_ffmpeg(&mut self, host: &impl MediaHost, why: &str) {
+        host.on_event(UploadEvent::SampleTableDeclined(why));
+        self.is_unusual = true;
     }
 
     fn on_killed(&mut self, why: String) -> Result<(), Interruption> {

@@ -1,4 +1,4 @@
-//! Cuts what ffmpeg writes for one track into segments, and checks that they can be played.
+//! Cuts what a pass writes for one track into segments, and checks that they can be played.
 
 use std::ops::Range;
 

@@ -5,16 +5,17 @@
 use std::pin::pin;
 
 use bytes::Bytes;
-use futures::future::{Either, select};
+use futures::future::{Either, ready, select};
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::VideoId,
+    id::{Ballot, VideoId},
     limit::CHUNK_BYTES_MAX,
 };
 use vsd_core_cluster::{cluster::NodeHost, derive::error::NotDerived};
 
 use super::{
     ffmpeg_args::Excerpt,
+    remux::{Unusual, table::SampleTable},
     track_plan::{ConversionMode, MediaPlan, TrackPlan},
 };
 
@@ -58,6 +59,19 @@ pub trait MediaHost: TrackHost {
     /// # Errors
     /// When ffprobe fails or finds nothing playable.
     fn probe(&self) -> impl Future<Output = Result<MediaPlan, ProcessError>> + Send;
+
+    /// Whether [`Self::list_samples`] may spare a pass its ffmpeg.
+    fn lists_samples(&self) -> bool {
+        false
+    }
+
+    /// Parses the content of the file's `moov` box in a confined child.
+    ///
+    /// # Errors
+    /// When the file is unusual, or the child fails.
+    fn list_samples(&self, _: Bytes) -> impl Future<Output = Result<SampleTable, Unusual>> + Send {
+        ready(Err("this host lists no samples".into()))
+    }
 
     /// Starts ffmpeg, which converts the file to these tracks of its plan.
     ///
@@ -110,6 +124,29 @@ pub trait Program: Send {
 
     /// Stops it if it still runs.
     fn kill(self) -> impl Future<Output = ()> + Send;
+}
+
+impl<L: Program, R: Program> Program for Either<L, R> {
+    async fn read(&mut self) -> Result<Option<(usize, Bytes)>, ProcessError> {
+        match self {
+            Self::Left(program) => program.read().await,
+            Self::Right(program) => program.read().await,
+        }
+    }
+
+    async fn wait(&mut self) -> Result<bool, ProcessError> {
+        match self {
+            Self::Left(program) => program.wait().await,
+            Self::Right(program) => program.wait().await,
+        }
+    }
+
+    async fn kill(self) {
+        match self {
+            Self::Left(program) => program.kill().await,
+            Self::Right(program) => program.kill().await,
+        }
+    }
 }
 
 /// Why a process has not done its work. The texts are for operators.
@@ -192,6 +229,10 @@ pub enum UploadEvent<'a> {
     ProcessKilled {
         why: &'a str,
     },
+    /// A pass has made its tracks from the file's table of samples, without ffmpeg.
+    SampleTableUsed,
+    /// The file is left to ffmpeg, and this is why.
+    SampleTableDeclined(&'a str),
     /// A stream cannot be converted in one way. This is the next.
     Fallback {
         track: &'a str,

@@ -19,9 +19,13 @@ pub mod lease;
 mod naming;
 pub(crate) mod original;
 
+pub(crate) mod parts;
 pub(crate) mod pass;
+pub(crate) mod pixel_tags;
 pub mod probe;
 pub mod process;
+pub mod remux;
+mod remux_program;
 mod rescue;
 pub mod segment;
 pub mod sidecar;

@@ -1,4 +1,4 @@
-//! One run of ffmpeg: reads the file once, and stores several tracks that share its clock.
+//! One run of ffmpeg or of our [remuxer](super::remux): reads the file once, and stores several tracks that share its clock.
 //!
 //! Invariants:
 //! - The output of a failed track is read and dropped, so the others go on.
@@ -13,7 +13,7 @@ use bytes::Bytes;
 use futures::{
     SinkExt, StreamExt, TryFutureExt, TryStreamExt,
     channel::mpsc::{self, Sender},
-    future::{AbortHandle, abortable, try_join},
+    future::{AbortHandle, Either, abortable, try_join},
     stream::{self, FuturesUnordered},
 };
 use vs_core::{
@@ -25,6 +25,7 @@ use vs_core::{
 use super::{
     cutter::{Cutter, TrackError},
     host::{MediaHost, ProcessError, Program, UploadEvent, unless_cancelled},
+    remux_program::RemuxProgram,
     segment::MediaSegment,
     track_plan::{MediaPlan, TrackPlan},
     writer::{ChunkedSegment, TrackWriter},
@@ -60,7 +61,7 @@ pub(crate) enum PassError {
     Interrupted(Failure),
 }
 
-/// Carries one track from ffmpeg's pipe to its writer.
+/// Carries one track from the program of the pass to its writer.
 struct Output<'a, W: MediaHost> {
     writer: &'a TrackWriter<'a, W>,
     cutter: Result<Cutter<'a>, TrackError>,
@@ -70,9 +71,17 @@ struct Output<'a, W: MediaHost> {
     index: Vec<Vec<FragmentRef>>,
 }
 
-/// Runs ffmpeg once, and stores these tracks while it writes them.
+/// What makes the tracks of a pass.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TrackMaker {
+    Ffmpeg,
+    Remuxer,
+}
+
+/// Runs a program once, and stores these tracks while it writes them.
 pub(crate) async fn run_pass<W: MediaHost>(
     writer: &TrackWriter<'_, W>,
+    maker: TrackMaker,
     media: &MediaPlan,
     tracks: &[TrackPlan],
     file_bytes: u64,
@@ -109,8 +118,19 @@ pub(crate) async fn run_pass<W: MediaHost>(
         });
     }
 
-    let started = unless_cancelled(host, host.start_process(media, tracks)).await;
-    let mut program = started.flatten().map_err(PassError::Interrupted)?;
+    let starting = async {
+        match maker {
+            TrackMaker::Ffmpeg => {
+                let started = host.start_process(media, tracks).await;
+                started.map(Either::Left).map_err(PassError::Interrupted)
+            }
+            TrackMaker::Remuxer => {
+                let started = RemuxProgram::start(host, media, tracks, file_bytes).await;
+                started.map(Either::Right).map_err(PassError::Process)
+            }
+        }
+    };
+    let mut program = unless_cancelled(host, starting).await.map_err(PassError::Interrupted)??;
 
     let stops_at_jump = media.keeps_gaps && tracks.len() == media.tracks.len();
     let reading = read_outputs(&mut program, &mut outputs, stops_at_jump);
@@ -134,9 +154,9 @@ pub(crate) async fn run_pass<W: MediaHost>(
     Ok(PassOutcome { made, failed: failed.collect(), had_read_errors })
 }
 
-/// Hands ffmpeg's output to the cutters until it ends. Returns whether ffmpeg reported errors.
+/// Hands the program's output to the cutters until it ends. Returns whether it reported errors.
 async fn read_outputs<W: MediaHost>(
-    program: &mut W::MediaProcess,
+    program: &mut impl Program,
     outputs: &mut [Output<'_, W>],
     stops_at_jump: bool,
 ) -> Result<bool, PassError> {

@@ -18,6 +18,7 @@ use vsd_core_state::meta::{
 
 use super::{
     audio_mix::AudioMix,
+    pixel_tags::PixelTags,
     probe::{IMAGE_CODECS, Probe, Stream, duration_us, fps_milli},
     trim::{joiner::Trim, opening::SourceCoding},
 };
@@ -80,6 +81,7 @@ pub struct TrackPlan {
     /// For a stereo pair, the name that the right channel would have as a separate track.
     pub(crate) absorbs: Option<String>,
     pub(crate) coding: SourceCoding,
+    pub(crate) pixels: PixelTags,
     /// How the video is trimmed, if at all. Determined right before the track's pass.
     pub(crate) trim: Option<Arc<Trim>>,
 }
@@ -441,6 +443,7 @@ impl Stream {
                 profile: self.profile.clone(),
                 reordered_frames: self.has_b_frames,
             },
+            pixels: PixelTags::of(self),
             trim: None,
         };
         match (kind, mode) {
