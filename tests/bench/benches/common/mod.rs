@@ -6,12 +6,17 @@ pub(crate) mod http;
 pub(crate) mod nginx;
 pub(crate) mod outside;
 pub(crate) mod package;
+pub(crate) mod rates;
 pub(crate) mod server;
 pub(crate) mod table;
 pub(crate) mod terminal;
 pub(crate) mod tools;
 
-use std::{env, path::PathBuf, process::ExitCode};
+use std::{
+    env,
+    path::PathBuf,
+    process::{Command, ExitCode},
+};
 
 pub(crate) type BenchResult<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
@@ -93,4 +98,15 @@ pub(crate) fn program(name: &str) -> BenchResult<PathBuf> {
         return Err(format!("{path} is missing; build it first, as `make bench` does").into());
     }
     Ok(program)
+}
+
+/// A command that runs one of our programs behind a wrapper such as `strace`, which may be empty.
+pub(crate) fn wrapped_program(wrapper: &[String], name: &str) -> BenchResult<Command> {
+    let Some((first, args)) = wrapper.split_first() else {
+        return Ok(Command::new(program(name)?));
+    };
+
+    let mut command = Command::new(first);
+    command.args(args).arg(program(name)?);
+    Ok(command)
 }

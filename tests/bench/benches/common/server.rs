@@ -16,7 +16,7 @@ use nix::{
     unistd::Pid,
 };
 
-use super::BenchResult;
+use super::{BenchResult, rates::TICK_MS};
 
 /// Server ports. They are below the ephemeral range, so that no outgoing connection takes the port
 /// of a restarting server.
@@ -25,8 +25,6 @@ const PORTS: std::ops::Range<u16> = 20_000..24_000;
 const START: Duration = Duration::from_secs(30);
 /// Poll interval during startup.
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
-/// The unit of CPU time in `/proc`, fixed by the Linux ABI.
-const TICK_MS: f64 = 10.0;
 /// Lines of a log that are shown when its server failed.
 const LOG_LINES_SHOWN: usize = 10;
 
@@ -49,9 +47,18 @@ impl Server {
 
     /// A `vsd serve` with its data in `dir` and additional `args`.
     pub(crate) fn vsd(dir: &Path, args: &[&str]) -> BenchResult<Self> {
+        Self::wrapped_vsd(&[], free_addr()?, dir, args)
+    }
+
+    /// Like [`Self::vsd`], but at a given address and behind a [wrapper](super::wrapped_program).
+    pub(crate) fn wrapped_vsd(
+        wrapper: &[String],
+        addr: SocketAddr,
+        dir: &Path,
+        args: &[&str],
+    ) -> BenchResult<Self> {
         fs::create_dir_all(dir)?;
-        let addr = free_addr()?;
-        let mut command = Command::new(super::program("vsd")?);
+        let mut command = super::wrapped_program(wrapper, "vsd")?;
         command
             .args(["serve", "--listen", &addr.to_string(), "--set", "log.level=error"])
             .args(args);

@@ -26,6 +26,7 @@ pub(crate) struct Tools {
     home: PathBuf,
     /// Comma-separated node addresses.
     endpoints: String,
+    wrapper: Vec<String>,
 }
 
 /// A video that can be played.
@@ -42,7 +43,18 @@ pub(crate) struct Video {
 impl Tools {
     pub(crate) fn new(home: &Path, endpoints: String) -> BenchResult<Self> {
         fs::create_dir_all(home)?;
-        Ok(Self { home: home.to_owned(), endpoints })
+        Ok(Self { home: home.to_owned(), endpoints, wrapper: Vec::new() })
+    }
+
+    /// Runs the programs behind a [wrapper](super::wrapped_program).
+    pub(crate) fn wrapped(self, wrapper: Vec<String>) -> Self {
+        Self { wrapper, ..self }
+    }
+
+    /// Switches the cluster to TLS and accounts, and logs in.
+    pub(crate) fn secure_cluster(&self) -> BenchResult<()> {
+        let output = self.command("vsctl")?.args(["cluster", "secure", "--yes"]).output()?;
+        output_of("vsctl cluster secure", output).map(drop)
     }
 
     /// Runs `vsctl` and parses its JSON output.
@@ -103,7 +115,7 @@ impl Tools {
     }
 
     pub(crate) fn command(&self, name: &str) -> BenchResult<Command> {
-        let mut command = Command::new(super::program(name)?);
+        let mut command = super::wrapped_program(&self.wrapper, name)?;
         command.env("HOME", &self.home).env("XDG_CONFIG_HOME", self.home.join("config"));
         command
             .env("XDG_STATE_HOME", self.home.join("state"))

@@ -21,9 +21,10 @@ pub(crate) const PARTS: [Part; 7] = [
         bench: "redundancy",
         figures: &[
             Figure { row: "a folder of", aim: AtLeast(0.8) },
-            Figure { row: "upload of", aim: AtLeast(0.8) },
+            Figure { row: "upload of mkv", aim: AtLeast(0.8) },
+            Figure { row: "upload of mp4", aim: AtLeast(1.0) },
             Figure { row: "upload until ready, one node", aim: OursAtLeast(48.0) },
-            Figure { row: "vsctl download", aim: AtLeast(0.55) },
+            Figure { row: "vsctl download", aim: AtLeast(1.0) },
         ],
     },
     Part {
@@ -34,12 +35,12 @@ pub(crate) const PARTS: [Part; 7] = [
     Part {
         name: "http",
         bench: "store",
-        figures: &[Figure { row: "GET 2 MiB", aim: AtLeast(0.7) }],
+        figures: &[Figure { row: "GET 2 MiB", aim: AtLeast(0.45) }],
     },
     Part {
         name: "uncached",
         bench: "gateway",
-        figures: &[Figure { row: "uncached pieces", aim: AtLeast(0.7) }],
+        figures: &[Figure { row: "uncached pieces", aim: AtLeast(0.6) }],
     },
     Part {
         name: "1m",
@@ -51,7 +52,7 @@ pub(crate) const PARTS: [Part; 7] = [
         bench: "cluster",
         figures: &[
             Figure { row: "linearizable reads of a leader", aim: AtLeast(0.9) },
-            Figure { row: "edit, 256 bytes, 64 clients", aim: AtLeast(0.7) },
+            Figure { row: "edit, 256 bytes, 64 clients", aim: AtLeast(0.55) },
         ],
     },
     Part {

@@ -11,6 +11,7 @@ mod balance;
 mod coding;
 mod distance;
 mod isal;
+mod links;
 mod media;
 mod moves;
 mod nodes;
@@ -22,6 +23,7 @@ mod repair;
 mod seaweedfs;
 mod security;
 mod space;
+mod syncs;
 mod tier;
 mod upload;
 
@@ -90,12 +92,14 @@ struct BenchContext<'a> {
 
 type Part = fn(&mut BenchContext<'_>) -> BenchResult<()>;
 
-const PARTS: [(&str, Part); 11] = [
+const PARTS: [(&str, Part); 13] = [
     ("coding", coding::measure),
     ("balance", balance::measure),
     ("space", space::measure),
     ("outage", outage::measure),
     ("upload", upload::measure),
+    ("links", links::measure),
+    ("syncs", syncs::measure),
     ("players", players::measure),
     ("media", media::measure),
     ("repair", repair::measure),

@@ -90,7 +90,17 @@ impl BenchCluster {
 
         let endpoints =
             servers.iter().map(|server| server.addr.to_string()).collect::<Vec<_>>().join(",");
-        let nodes = Self { servers, dirs, tools: Tools::new(&root.join("home"), endpoints)? };
+        Self::once_formed(servers, dirs, Tools::new(&root.join("home"), endpoints)?)
+    }
+
+    /// Takes over nodes that were started, and waits until all of them vote and store.
+    pub(crate) fn once_formed(
+        servers: Vec<Server>,
+        dirs: Vec<PathBuf>,
+        tools: Tools,
+    ) -> BenchResult<Self> {
+        let count = servers.len();
+        let nodes = Self { servers, dirs, tools };
         let is_whole = |node: &&Value| node["weight"].as_f64() > Some(0.0) && node["voter"] == true;
         wait_until("the cluster to form", || {
             Ok(nodes.listed()?.iter().filter(is_whole).count() == count)

@@ -3,14 +3,14 @@
 use std::{
     fs,
     process::{Command, Stdio},
-    time::Instant,
 };
 
 use crate::{
     BenchContext,
     common::{
         BenchResult,
-        table::{Row, Target, run_alternating},
+        rates::Rates,
+        table::{Row, Target, run_alternating, run_round_robin},
         tools::{self, output_of},
     },
     nodes::BenchCluster,
@@ -19,6 +19,8 @@ use crate::{
 
 /// Kills of the leader for each round of the effort.
 const KILLS_PER_ROUND: usize = 3;
+
+type Transfer<'a> = &'a dyn Fn(&BenchCluster) -> BenchResult<()>;
 
 pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     let video = tools::make_video(lab.root, LARGE_MBIT_S, lab.effort.large_video_s)?;
@@ -34,20 +36,21 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
         ("TLS", secured(lab, "tls", 1)?),
         ("encrypted", BenchCluster::start_with(lab, "encrypted", 1, &with_key)?),
     ] {
-        let mb = fs::metadata(&video)?.len() as f64 / 1e6;
-        let rounds = lab.effort.rounds;
-        let mut row = |what: &str, unit, (ours, peer)| {
-            let what = format!("{name}: {what}");
-            let peer = Some(("plain", &peer));
-            lab.table.row(&Row { what: &what, unit, ours: &ours, peer, target: None });
-        };
+        let bytes = fs::metadata(&video)?.len() as f64;
+        let upload = |nodes: &BenchCluster| nodes.tools.upload(&video, "auto").map(drop);
+        let transfers: [(&str, Transfer<'_>); 2] = [("upload", &upload), ("download", &download)];
 
-        let upload = |nodes: &BenchCluster| {
-            Ok(mb / seconds(|| nodes.tools.upload(&video, "auto").map(drop))?)
-        };
-        row("upload", "MB/s", run_alternating(rounds, |_| upload(&nodes), |_| upload(&plain))?);
-        let speed = |nodes: &BenchCluster| Ok(mb / seconds(|| download(nodes))?);
-        row("download", "MB/s", run_alternating(rounds, |_| speed(&nodes), |_| speed(&plain))?);
+        for (what, transfer) in transfers {
+            let mut ours = Rates::default();
+            let mut peer = Rates::default();
+            run_round_robin(
+                lab.effort.rounds,
+                &mut [&mut |_| ours.measure(bytes, || transfer(&nodes)), &mut |_| {
+                    peer.measure(bytes, || transfer(&plain))
+                }],
+            )?;
+            ours.report(&mut lab.table, &format!("{name}: {what}"), Some(("plain", &peer)), None);
+        }
     }
     drop(plain);
 
@@ -66,10 +69,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
 
 fn secured(lab: &BenchContext<'_>, name: &str, count: usize) -> BenchResult<BenchCluster> {
     let nodes = BenchCluster::start(lab, name, count)?;
-    output_of(
-        "vsctl",
-        nodes.tools.command("vsctl")?.args(["cluster", "secure", "--yes"]).output()?,
-    )?;
+    nodes.tools.secure_cluster()?;
     Ok(nodes)
 }
 
@@ -84,9 +84,4 @@ fn download(nodes: &BenchCluster) -> BenchResult<()> {
             .output()?,
     )
     .map(drop)
-}
-
-fn seconds(run: impl FnOnce() -> BenchResult<()>) -> BenchResult<f64> {
-    let began = Instant::now();
-    run().map(|()| began.elapsed().as_secs_f64())
 }

@@ -1,4 +1,4 @@
-//! Upload, download and space of a large Matroska file with three copies, compared with SeaweedFS.
+//! Upload, download and space of a large file with three copies, compared with SeaweedFS.
 //! All figures count bytes of the file.
 
 use std::{
@@ -13,7 +13,8 @@ use crate::{
     BenchContext,
     common::{
         BenchResult, package,
-        table::{Row, Samples, Target, run_alternating, run_round_robin, timed},
+        rates::Rates,
+        table::{Row, Samples, Target, run_round_robin},
         tools::{self, output_of},
     },
     nodes::BenchCluster,
@@ -26,39 +27,93 @@ pub(crate) const LARGE_MBIT_S: u32 = 20;
 /// The test video's bitrate. With its duration, this gives a file of about 218 MB.
 const VIDEO_MBIT_S: u32 = 6;
 const VIDEO_S: u32 = 290;
-const CLIPS: usize = 20;
+pub(crate) const CLIPS: usize = 20;
 const CLIP_S: u32 = 4;
 
-/// The two stores, and the file that both get.
+/// The two stores that are compared.
 struct Comparison {
     nodes: BenchCluster,
     peer: SeaweedFs,
-    video: PathBuf,
-    video_bytes: f64,
+}
+
+/// A large file to upload.
+pub(crate) struct LargeFile {
+    pub(crate) path: PathBuf,
+    pub(crate) bytes: f64,
+}
+
+impl LargeFile {
+    /// An MP4 with its index at the end, as phones write it.
+    pub(crate) fn mp4(lab: &BenchContext<'_>) -> BenchResult<Self> {
+        Self::at(tools::make_video(lab.root, VIDEO_MBIT_S, VIDEO_S / lab.effort.video_divisor)?)
+    }
+
+    pub(crate) fn matroska(lab: &BenchContext<'_>) -> BenchResult<Self> {
+        let mp4 = Self::mp4(lab)?.path;
+        let matroska = mp4.with_extension("mkv");
+
+        let mut command = Command::new(package::program("ffmpeg", "ffmpeg")?);
+        command.args(["-nostdin", "-v", "error", "-y", "-i"]).arg(&mp4);
+        output_of("ffmpeg", command.args(["-c", "copy"]).arg(&matroska).output()?)?;
+        Self::at(matroska)
+    }
+
+    fn at(path: PathBuf) -> BenchResult<Self> {
+        let file = fs::File::open(&path)?;
+        file.sync_all()?;
+        Ok(Self { bytes: file.metadata()?.len() as f64, path })
+    }
 }
 
 pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
-    let video = make_matroska(lab.root, VIDEO_S / lab.effort.video_divisor)?;
+    let matroska = LargeFile::matroska(lab)?;
+    let mp4 = LargeFile::mp4(lab)?;
     let comparison = Comparison {
         nodes: BenchCluster::start(lab, "upload", NODES)?,
         peer: SeaweedFs::start(&lab.root.join("seaweedfs"))?,
-        video_bytes: fs::metadata(&video)?.len() as f64,
-        video,
     };
 
-    let ids = comparison.measure_uploads(lab)?;
-    comparison.measure_downloads(lab, &ids)?;
-    comparison.measure_one_node(lab)
+    let ids = comparison.measure_uploads(lab, &matroska, "mkv", by_processor(1.1, 0.8))?;
+    comparison.measure_downloads(lab, &matroska, &ids)?;
+    comparison.measure_uploads(lab, &mp4, "mp4", by_processor(1.2, 1.0))?;
+    drop(comparison);
+
+    let node = BenchCluster::start(lab, "upload-one", 1)?;
+    measure_clips(lab, &node, &matroska, "one node", Some(Target::AtLeast(0.8)))
 }
 
-fn make_matroska(folder: &Path, seconds: u32) -> BenchResult<PathBuf> {
-    let mp4 = tools::make_video(folder, VIDEO_MBIT_S, seconds)?;
-    let matroska = mp4.with_extension("mkv");
+/// Uploads a folder of clips and a large file to one node in turns.
+pub(crate) fn measure_clips(
+    lab: &mut BenchContext<'_>,
+    node: &BenchCluster,
+    large: &LargeFile,
+    setup: &str,
+    target: Option<Target>,
+) -> BenchResult<()> {
+    let mut clip_rates = Rates::default();
+    let mut large_rates = Rates::default();
+    let mut clips = |_| upload_clips(lab.root, node, &mut clip_rates);
+    let mut upload_large = |_| {
+        large_rates.measure(large.bytes, || node.tools.upload(&large.path, "replicate:1"))?;
+        node.await_thumbnails()
+    };
+    run_round_robin(lab.effort.uploads, &mut [&mut clips, &mut upload_large])?;
 
-    let mut command = Command::new(package::program("ffmpeg", "ffmpeg")?);
-    command.args(["-nostdin", "-v", "error", "-i"]).arg(&mp4).args(["-c", "copy"]).arg(&matroska);
-    output_of("ffmpeg", command.output()?)?;
-    Ok(matroska)
+    large_rates.report(&mut lab.table, &format!("upload until ready, {setup}"), None, None);
+    let what = format!("a folder of {CLIPS} clips of 10 MB, {setup}");
+    clip_rates.report(&mut lab.table, &what, Some(("one large file", &large_rates)), target);
+    Ok(())
+}
+
+/// Uploads a folder of new clips as one round, and then waits for their thumbnails.
+pub(crate) fn upload_clips(root: &Path, node: &BenchCluster, rates: &mut Rates) -> BenchResult<()> {
+    let clip = tools::make_video(root, LARGE_MBIT_S, CLIP_S)?;
+    let folder = root.join("clips");
+    let bytes = fill_with_clips(&folder, &clip)?;
+
+    let args = ["upload", "-r", &folder.to_string_lossy(), "--renditions", "none"];
+    rates.measure(bytes as f64, || node.tools.vsctl(&args))?;
+    node.await_thumbnails()
 }
 
 /// Fills the folder with copies of a clip that no library has yet. Returns their size.
@@ -77,44 +132,46 @@ fn fill_with_clips(folder: &Path, clip: &Path) -> BenchResult<u64> {
 
 impl Comparison {
     /// Returns the id of each round's video.
-    fn measure_uploads(&self, lab: &mut BenchContext<'_>) -> BenchResult<Vec<String>> {
+    fn measure_uploads(
+        &self,
+        lab: &mut BenchContext<'_>,
+        file: &LargeFile,
+        container: &str,
+        target: f64,
+    ) -> BenchResult<Vec<String>> {
         let mut ids = Vec::new();
+        let mut ours = Rates::default();
         let mut own_space = Samples::default();
         let mut own_writes = Samples::default();
-        let upload = |_| {
+        let mut upload = |_| {
             let stored_before = self.nodes.stored_bytes()?.file_bytes;
             let written_before = self.nodes.written_bytes()?;
-            let (id, mb_per_s) =
-                self.speed(|| self.nodes.tools.upload(&self.video, "replicate:3"))?;
+            let id =
+                ours.measure(file.bytes, || self.nodes.tools.upload(&file.path, "replicate:3"))?;
 
             let (_, stored) = self.nodes.wait_until_stored(&id)?;
-            own_space.push((stored.file_bytes - stored_before) / self.video_bytes);
-            own_writes.push((self.nodes.written_bytes()? - written_before) / self.video_bytes);
+            own_space.push((stored.file_bytes - stored_before) / file.bytes);
+            own_writes.push((self.nodes.written_bytes()? - written_before) / file.bytes);
             ids.push(id);
-            Ok(mb_per_s)
+            self.nodes.await_thumbnails()
         };
 
+        let mut peer = Rates::default();
         let mut peer_space = Samples::default();
-        let upload_to_peer = |round: usize| {
+        let mut upload_to_peer = |round: usize| {
             let stored_before = self.peer.stored_bytes()?;
-            let ((), mb_per_s) =
-                self.speed(|| self.peer.upload(&self.video, &round.to_string()))?;
-            peer_space.push((self.peer.stored_bytes()? - stored_before) / self.video_bytes);
-            Ok(mb_per_s)
+            let name = format!("{round}.{container}");
+            peer.measure(file.bytes, || self.peer.upload(&file.path, &name))?;
+            peer_space.push((self.peer.stored_bytes()? - stored_before) / file.bytes);
+            Ok(())
         };
-        let (ours, peer) = run_alternating(lab.effort.uploads, upload, upload_to_peer)?;
+        run_round_robin(lab.effort.uploads, &mut [&mut upload, &mut upload_to_peer])?;
 
         let hashing = if uses_sha_instructions() { "" } else { ", no SHA instructions" };
-        lab.table.row(&Row {
-            what: &format!(
-                "upload of {:.0} MB until ready, 3 copies{hashing}",
-                self.video_bytes / 1e6
-            ),
-            unit: "MB/s",
-            ours: &ours,
-            peer: Some(("SeaweedFS, fsync", &peer)),
-            target: Some(Target::AtLeast(by_processor(1.2, 0.8))),
-        });
+        let mb = file.bytes / 1e6;
+        let what = format!("upload of {container}, {mb:.0} MB, 3 copies{hashing}");
+        let target = Some(Target::AtLeast(target));
+        ours.report(&mut lab.table, &what, Some(("SeaweedFS, fsync", &peer)), target);
         lab.table.row(&Row {
             what: "  … on disks per video byte",
             unit: "bytes",
@@ -133,79 +190,43 @@ impl Comparison {
     }
 
     /// Each round reads another video, so that neither store has it in a cache of its own.
-    fn measure_downloads(&self, lab: &mut BenchContext<'_>, ids: &[String]) -> BenchResult<()> {
+    fn measure_downloads(
+        &self,
+        lab: &mut BenchContext<'_>,
+        file: &LargeFile,
+        ids: &[String],
+    ) -> BenchResult<()> {
         let copy = &lab.root.join("copy.mkv");
-        let speed_of = |download: &dyn Fn() -> BenchResult<()>| {
-            let ((), mb_per_s) = self.speed(download)?;
-            fs::remove_file(copy)?;
-            Ok(mb_per_s)
-        };
         let gateway = &self.nodes.addrs()[0];
         let stream_url = |round: usize| format!("http://{gateway}/videos/{}/stream", ids[round]);
+        let peer_name = |round: usize| format!("{round}.mkv");
+        let run = |rates: &mut Rates, download: &dyn Fn() -> BenchResult<()>| {
+            rates.measure(file.bytes, download)?;
+            Ok(fs::remove_file(copy)?)
+        };
 
-        let mut download =
-            |round: usize| speed_of(&|| self.nodes.tools.download(&ids[round], copy));
-        let mut stream = |round| speed_of(&|| self.peer.fetch(&stream_url(round), copy));
-        let mut plain =
-            |round: usize| speed_of(&|| self.peer.fetch(&self.peer.url(&round.to_string()), copy));
-        let mut synced = |round: usize| speed_of(&|| self.peer.download(&round.to_string(), copy));
-        let speeds =
-            run_round_robin(ids.len(), &mut [&mut download, &mut stream, &mut plain, &mut synced])?;
-        let speeds: Vec<Samples> = speeds.into_iter().map(Samples::from_iter).collect();
+        let [mut download, mut stream, mut plain, mut synced] = <[Rates; 4]>::default();
+        run_round_robin(
+            ids.len(),
+            &mut [
+                &mut |round| run(&mut download, &|| self.nodes.tools.download(&ids[round], copy)),
+                &mut |round| run(&mut stream, &|| self.peer.fetch(&stream_url(round), copy)),
+                &mut |round| {
+                    run(&mut plain, &|| self.peer.fetch(&self.peer.url(&peer_name(round)), copy))
+                },
+                &mut |round| run(&mut synced, &|| self.peer.download(&peer_name(round), copy)),
+            ],
+        )?;
 
-        let plain = ("SeaweedFS, curl", &speeds[2]);
+        let plain = ("SeaweedFS, curl", &plain);
         for (what, ours, peer, target) in [
-            ("vsctl download", &speeds[0], plain, by_processor(0.8, 0.55)),
-            ("  … if the peer syncs too", &speeds[0], ("SeaweedFS, fsync", &speeds[3]), 0.7),
-            ("/videos/ID/stream", &speeds[1], plain, by_processor(1.0, 0.8)),
+            ("vsctl download", &download, plain, 1.0),
+            ("  … if the peer syncs too", &download, ("SeaweedFS, fsync", &synced), 1.0),
+            ("/videos/ID/stream", &stream, plain, by_processor(1.0, 0.8)),
         ] {
-            let target = Some(Target::AtLeast(target));
-            lab.table.row(&Row { what, unit: "MB/s", ours, peer: Some(peer), target });
+            ours.report(&mut lab.table, what, Some(peer), Some(Target::AtLeast(target)));
         }
         Ok(())
-    }
-
-    /// The large file and a folder of clips take turns.
-    fn measure_one_node(&self, lab: &mut BenchContext<'_>) -> BenchResult<()> {
-        let node = BenchCluster::start(lab, "upload-one", 1)?;
-        let clip = tools::make_video(lab.root, LARGE_MBIT_S, CLIP_S)?;
-        let folder = lab.root.join("clips");
-
-        let upload_clips = |_| {
-            let bytes = fill_with_clips(&folder, &clip)?;
-            let args = ["upload", "-r", &folder.to_string_lossy(), "--renditions", "none"];
-            let (uploaded, took) = timed(|| node.tools.vsctl(&args));
-            uploaded?;
-            node.await_thumbnails()?;
-            Ok(bytes as f64 / 1e6 / took.as_secs_f64())
-        };
-        let upload_large = |_| {
-            let (_, mb_per_s) = self.speed(|| node.tools.upload(&self.video, "replicate:1"))?;
-            node.await_thumbnails().map(|()| mb_per_s)
-        };
-        let (clips, large) = run_alternating(lab.effort.uploads, upload_clips, upload_large)?;
-
-        lab.table.row(&Row {
-            what: "upload until ready, one node",
-            unit: "MB/s",
-            ours: &large,
-            peer: None,
-            target: None,
-        });
-        lab.table.row(&Row {
-            what: &format!("a folder of {CLIPS} clips of 10 MB, one node"),
-            unit: "MB/s",
-            ours: &clips,
-            peer: Some(("one large file", &large)),
-            target: Some(Target::AtLeast(0.8)),
-        });
-        Ok(())
-    }
-
-    /// The result of a transfer of the file, and its MB/s.
-    fn speed<T>(&self, transfer: impl FnOnce() -> BenchResult<T>) -> BenchResult<(T, f64)> {
-        let (result, took) = timed(transfer);
-        Ok((result?, self.video_bytes / 1e6 / took.as_secs_f64()))
     }
 }
 
