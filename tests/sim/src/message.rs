@@ -13,7 +13,7 @@ use vs_core::{
     state::ReplicaState,
 };
 use vsd_core_cluster::cluster::{
-    ClusterNode, ClusterView, PutOptions, Unavailable, chain::ChainAnswer,
+    ClusterNode, ClusterView, PutOptions, Unavailable, io::ChainAnswer,
 };
 use vsd_core_engine::storage::ChunkTally;
 use vsd_core_media::upload::state::UploadState;

@@ -20,10 +20,10 @@ use vsd_core_media::upload::{
     ffmpeg_args::{FfmpegVersion, pass_args},
     probe::PROBE_ARGS,
     remux::{
-        Unusual,
         index::list_samples,
         remuxer::Remuxer,
         timeline::{may_be_ordinary, plan_timelines},
+        unusual::Unusual,
     },
     track_plan::{MediaPlan, TrackPlan, plan_media},
 };

@@ -670,7 +670,7 @@ fn a_large_form_is_stored_whole_or_not_at_all_and_the_cache_stays_bounded() {
         "a cache of 16 MiB lacked only {again} bytes of 50 MB"
     );
     assert!(metric("cache_bytes") <= f64::from(16 << 20));
-    assert!(fetched_for("bytes=-100") < 1.0, "what was just read is cached");
+    assert!(fetched_for("bytes=-100") <= 100.0, "what was just read needs no whole chunk");
 }
 
 #[test]

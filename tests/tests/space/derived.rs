@@ -2,7 +2,7 @@
 
 use std::{
     fs,
-    os::unix::fs::PermissionsExt,
+    os::unix::fs::{FileExt, PermissionsExt},
     path::{Path, PathBuf},
 };
 
@@ -16,6 +16,7 @@ use vs_tests::{
     random::Rng,
     sha256, sha256_of,
     storage::{Video, await_healthy, flip_bit, is_derived},
+    wait_for,
 };
 
 /// No worker adds renditions, which would count as stored bytes.
@@ -134,17 +135,22 @@ fn a_file_that_is_damaged_in_the_spool_is_neither_derived_nor_stored() {
     let ffmpeg = HeldFfmpeg::new();
     let node = Node::start(&[&ffmpeg.setting()]);
     let tools = node.tools();
-    let file = numbered(Clip::Short, 1, &node.work_dir());
+    // The first chunks are read while ffmpeg is held, so the damage lies well behind them.
+    let file = repeated_numbered(Clip::Heavy, 12 << 20, 1, &node.work_dir());
 
     ffmpeg.hold();
     let upload = start(tools.command("vsctl").arg("upload").arg(&file), None);
     ffmpeg.await_held();
 
-    // The tracks and the recipes agree with this spool. Only its checksums tell.
+    // ffmpeg is started while the file still arrives.
     let spooled = node.data_dir().join("spool").join(text(&tools.sessions(&[])[0]["id"]));
-    let mut bytes = read(&spooled);
-    *bytes.last_mut().expect("it is not empty") ^= 1;
-    fs::write(&spooled, bytes).expect("the spool is written");
+    let bytes = read(&file);
+    wait_for("the whole file in the spool", || (read(&spooled) == bytes).then_some(()));
+
+    // The tracks and the recipes agree with this spool. Only its checksums tell.
+    let at = 10 << 20;
+    let spool = fs::File::options().write(true).open(&spooled).expect("the spool is opened");
+    spool.write_all_at(&[bytes[at] ^ 1], at as u64).expect("the spool is written");
 
     ffmpeg.release();
     upload.wait().fails(8, "VS-E0801").says(&["the spool file differs from what was received"]);

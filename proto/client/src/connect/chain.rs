@@ -1,6 +1,6 @@
 //! A PUT that its node passes on to further nodes (`internals/chunkpaxos.md#chains`).
 //!
-//! The header [`CHAIN_HEADER`] lists those nodes. The response has the status 202, and its body gets a
+//! The header `VS-Chain` lists those nodes. The response has the status 202, and its body gets a
 //! line for each node as soon as that node has synced the chunk or has failed, such as `3 durable`.
 //! A node of an earlier release ignores the header, and answers as it does to any PUT.
 
@@ -32,8 +32,6 @@ use super::chunk::{
     Body, ChunkClient, ChunkError, ExtraHeaders, PutHeaders, chunk_path, put_status, whole_body,
 };
 
-/// The nodes that a PUT is to be passed on to, in their order, as numbers between commas.
-pub const CHAIN_HEADER: &str = "vs-chain";
 /// The longest body of a response.
 const ANSWERS_BYTES_MAX: usize = 1024;
 /// How long the end of a response is awaited after its last answer.
@@ -80,11 +78,7 @@ impl FromStr for ChainLine {
     }
 }
 
-pub(super) fn format_chain(next: &[NodeId]) -> String {
-    Vec::from_iter(next.iter().map(|node| node.0.to_string())).join(",")
-}
-
-/// Parses the value of [`CHAIN_HEADER`]. It is empty for the last node.
+/// Parses the value of [`CHAIN_HEADER`](super::chunk::CHAIN_HEADER). It is empty for the last node.
 #[must_use]
 pub fn parse_chain(header: &str) -> Option<Vec<NodeId>> {
     header.split_terminator(',').map(|node| node.parse().ok().map(NodeId)).collect()

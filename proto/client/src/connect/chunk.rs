@@ -25,7 +25,6 @@ use vs_core::{
 };
 
 use super::{
-    chain::{CHAIN_HEADER, format_chain},
     connection::{Dialer, root_cause},
     connector::Connector,
 };
@@ -57,6 +56,8 @@ pub const FREES_SPACE_HEADER: &str = "vs-frees-space";
 pub const CRC_HEADER: &str = "vs-crc32c";
 /// The node that readers ask first. Any other one may keep the chunk out of its page cache.
 pub const CACHED_ON_HEADER: &str = "vs-cached-on";
+/// The nodes that a PUT is to be passed on to, in their order, as numbers between commas.
+pub const CHAIN_HEADER: &str = "vs-chain";
 /// In a GET: the sender asks again if the disk is spinning up. In a refusal: it is.
 pub const SPIN_UP_HEADER: &str = "vs-spin-up";
 /// In a GET: the sender knows every erasure scheme, so a node that does not have the chunk says so. For any other
@@ -385,7 +386,8 @@ impl ChunkClient {
             ExtraHeaders::Get => request.header(SPIN_UP_HEADER, 1).header(ALL_STRIPES_HEADER, 1),
             ExtraHeaders::Put(put) => put.add_to(request),
             ExtraHeaders::Chain(put, next) => {
-                put.add_to(request).header(CHAIN_HEADER, format_chain(next))
+                let numbers = Vec::from_iter(next.iter().map(|node| node.0.to_string()));
+                put.add_to(request).header(CHAIN_HEADER, numbers.join(","))
             }
         };
         let mut request =

@@ -40,3 +40,13 @@ pub fn sample_entry(trak: &[u8]) -> Option<&[u8]> {
 pub fn u32_at(bytes: &[u8], at: usize) -> Option<u32> {
     bytes.get(at..)?.first_chunk().copied().map(u32::from_be_bytes)
 }
+
+/// `N` big-endian words at a byte offset.
+#[must_use]
+pub fn words_at<const N: usize>(bytes: &[u8], at: usize) -> Option<[u32; N]> {
+    let mut words = [0; N];
+    for (nth, word) in words.iter_mut().enumerate() {
+        *word = u32_at(bytes, at + 4 * nth)?;
+    }
+    Some(words)
+}

@@ -6,7 +6,8 @@ use futures::{FutureExt, StreamExt, TryFutureExt, channel::mpsc, future::ready, 
 use vs_core::id::NodeId;
 use vsd_core_cluster::cluster::{
     PutError,
-    chain::{ChainAnswer, ChainAnswers, relay_answers},
+    chain::relay_answers,
+    io::{ChainAnswer, ChainAnswers},
     write::PUT_TIMEOUT,
 };
 

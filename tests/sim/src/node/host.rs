@@ -14,7 +14,8 @@ use vs_core::{
 use vsd_core_cluster::{
     cluster::{
         ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, PutOptions,
-        RepairEvent, Unavailable, chain::ChainAnswers, io::OpenTier,
+        RepairEvent, Unavailable,
+        io::{ChainAnswers, OpenTier},
     },
     tier::{
         client::{SHORT_RETRY_TIMEOUT, TierClient},

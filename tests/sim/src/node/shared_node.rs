@@ -12,7 +12,8 @@ use vs_core::{
 };
 use vsd_core_cluster::cluster::{
     ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, PutOptions, RepairEvent,
-    Unavailable, chain::ChainAnswers, io::OpenTier,
+    Unavailable,
+    io::{ChainAnswers, OpenTier},
 };
 use vsd_core_engine::storage::ChunkTally;
 use vsd_core_state::{

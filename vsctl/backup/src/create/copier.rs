@@ -21,7 +21,7 @@ use vs_export::{added_tracks::AddedTracks, names::paths_by_title, written_files:
 use vs_library::{artwork::Artwork, file_names::paths_beside, folder::FOLDER_TAG};
 use vs_wire::v1;
 use vsctl_base::context::Context;
-use vsctl_transfer::download::file::TrackSource;
+use vsctl_transfer::download::fetch::TrackSource;
 
 use super::{media_centre, salvage::Salvager};
 use crate::{

@@ -13,7 +13,7 @@ use vs_core::{
 };
 use vsctl_base::context::Context;
 use vsctl_transfer::download::{
-    file::TrackSource,
+    fetch::TrackSource,
     salvage::{SalvagedFile, UNFINISHED_SUFFIX},
 };
 

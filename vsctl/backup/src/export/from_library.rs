@@ -38,7 +38,8 @@ use vsctl_base::{
     context::Context,
 };
 use vsctl_transfer::download::{
-    file::{self, TrackSource, Verification, WriteMode},
+    fetch::TrackSource,
+    file::{self, Verification, WriteMode},
     recording::joined_track,
 };
 

@@ -28,7 +28,7 @@ use vs_core::{
     sync::lock,
 };
 use vs_export::written_files::{Content, file_error};
-use vsctl_transfer::download::file::{TrackSource, fetch_in_order};
+use vsctl_transfer::download::fetch::{TrackSource, fetch_in_order};
 
 use super::{
     bucket::{BucketFiles, RETRY_TIMEOUT},

@@ -18,7 +18,7 @@ use vs_export::{
     checksum::has_content,
     written_files::{Content, file_error},
 };
-use vsctl_transfer::download::file::TrackSource;
+use vsctl_transfer::download::fetch::TrackSource;
 
 use super::{
     bucket::BucketFiles,

@@ -14,7 +14,10 @@ use vs_core::{
 };
 use vs_export::written_files::file_error;
 use vsctl_base::context::Context;
-use vsctl_transfer::download::file::{TrackSource, Verification, WriteMode, to_file};
+use vsctl_transfer::download::{
+    fetch::TrackSource,
+    file::{Verification, WriteMode, to_file},
+};
 
 use super::source::OWN;
 

@@ -41,7 +41,8 @@ use vsctl_terminal::{
     ui::command_line_without,
 };
 use vsctl_transfer::download::{
-    file::{TrackSource, Verification, WriteMode, check_free, is_already_downloaded, put_in_place},
+    fetch::TrackSource,
+    file::{Verification, WriteMode, check_free, is_already_downloaded, put_in_place},
     recording,
     salvage::SalvagedFile,
     source::{self, Source, with_file_name},

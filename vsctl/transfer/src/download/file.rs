@@ -10,37 +10,27 @@ use std::{
     fs::{self, OpenOptions, TryLockError},
     io,
     path::Path,
-    sync::Arc,
     time::{Duration, UNIX_EPOCH},
 };
 
-use bytes::Bytes;
-use futures::{FutureExt, Stream, StreamExt, TryStreamExt, stream};
-use tokio_util::task::AbortOnDropHandle;
+use futures::TryStreamExt;
 use tracing::debug;
 use vs_client::{
     cli::rename::rename_no_replace,
-    connect::{
-        Connector,
-        chunk::{ChunkCheck, ChunkClient},
-    },
-    read::reader::VideoReader,
+    connect::chunk::{ChunkCheck, ChunkClient},
 };
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
-    manifest::{ChunkRef, Part, Track},
+    manifest::Track,
 };
 use vs_export::{checksum::has_content, written_files::file_error};
-use vsctl_base::ui::ProgressTask;
 
 use super::{
+    fetch::{TrackSource, fetch_in_order},
     parallel,
     sink::{PartFile, Sink, TrackHasher},
 };
-
-/// Chunks fetched at the same time.
-pub(super) const FETCHES: usize = 4;
 
 /// Fails if DEST exists, unless it is a regular file and `force` is set.
 pub fn check_free(dest: &Path, force: bool) -> Result<(), Failure> {
@@ -66,15 +56,6 @@ fn exists(dest: &Path) -> Failure {
         "keep both with `--to FOLDER`, which names files by title; `--force` overwrites the \
          existing file",
     )
-}
-
-/// A track in the library, and the task that shows how much of it has been read.
-#[derive(Clone, Copy, Debug)]
-pub struct TrackSource<'a> {
-    pub connector: &'a Connector,
-    pub reader: &'a Arc<VideoReader>,
-    pub track: &'a Track,
-    pub task: &'a ProgressTask,
 }
 
 /// Writes the track to standard output.
@@ -243,34 +224,6 @@ impl TrackSource<'_> {
 
 fn is_integrity_failure(error: &anyhow::Error) -> bool {
     error.downcast_ref::<Failure>().is_some_and(|failure| failure.code == ErrorCode::Integrity)
-}
-
-/// Fetches several chunks at a time, and yields them in order.
-pub fn fetch_in_order(
-    reader: &Arc<VideoReader>,
-    part: Part,
-    wanted: Vec<ChunkRef>,
-    client: &ChunkClient,
-) -> impl Stream<Item = Result<Bytes, Failure>> {
-    let part = Arc::new(part);
-    let fetch = move |chunk| spawn_fetch(reader, client, part.clone(), chunk);
-    stream::iter(wanted).map(fetch).buffered(FETCHES)
-}
-
-/// Fetches a chunk in a task of its own, so that it is received while the caller hashes and writes
-/// an earlier one.
-pub(super) fn spawn_fetch(
-    reader: &Arc<VideoReader>,
-    client: &ChunkClient,
-    part: Arc<Part>,
-    chunk: ChunkRef,
-) -> impl Future<Output = Result<Bytes, Failure>> + use<> {
-    let reader = reader.clone();
-    let client = client.clone();
-    let task = tokio::spawn(async move { reader.chunk(&client, &part, &chunk).await });
-
-    AbortOnDropHandle::new(task)
-        .map(|ended| ended.map_err(|panic| Failure::new(ErrorCode::Internal, panic.to_string()))?)
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Fetches tracks into files, and verifies them.
 
 mod coverage;
+pub mod fetch;
 pub mod file;
 mod parallel;
 pub mod recording;

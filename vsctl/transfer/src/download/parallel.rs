@@ -18,7 +18,7 @@ use vs_core::{
 
 use super::{
     coverage::{Coverage, VerifiedExtent},
-    file::{FETCHES, TrackSource, spawn_fetch},
+    fetch::{FETCHES, TrackSource, spawn_fetch},
     sink::{OffsetFile, PartFile},
 };
 

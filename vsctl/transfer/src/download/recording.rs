@@ -22,7 +22,8 @@ use vs_export::{
 use vsctl_base::context::Context;
 
 use super::{
-    file::{self, TrackSource, Verification, WriteMode},
+    fetch::TrackSource,
+    file::{self, Verification, WriteMode},
     sink::write_to_stdout,
 };
 

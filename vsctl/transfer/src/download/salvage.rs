@@ -17,7 +17,7 @@ use vs_export::{
 use vsctl_base::context::Context;
 
 use super::{
-    file::{TrackSource, fetch_in_order},
+    fetch::{TrackSource, fetch_in_order},
     sink::TrackHasher,
 };
 

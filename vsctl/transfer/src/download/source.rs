@@ -12,7 +12,8 @@ use vs_wire::v1;
 use vsctl_base::{context::Context, text::short_id};
 
 use super::{
-    file::{self, TrackSource, WriteMode},
+    fetch::TrackSource,
+    file::{self, WriteMode},
     recording::{Recording, is_recording},
 };
 

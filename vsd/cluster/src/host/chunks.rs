@@ -27,7 +27,7 @@ use vs_wire::{ChunkCheckResult, v1};
 use vsd_base::{boxed, metrics::Metrics, steps};
 use vsd_core_cluster::cluster::{
     ChunkQuery, PutError, PutOptions,
-    chain::{ChainAnswer, ChainAnswers},
+    io::{ChainAnswer, ChainAnswers},
     write::PUT_TIMEOUT,
 };
 use vsd_core_engine::storage::{ChunkTally, Put, VerifiedChunk, WriteError, WriteHints};

@@ -23,7 +23,8 @@ use vsd_base::system::wall_ms;
 use vsd_core_cluster::{
     cluster::{
         ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, PutOptions, RepairEvent,
-        Unavailable, chain::ChainAnswers, io::OpenTier,
+        Unavailable,
+        io::{ChainAnswers, OpenTier},
     },
     repair::scheme_policy::scheme_label,
     tier::inventory::find_future_object,

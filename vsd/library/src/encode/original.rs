@@ -21,7 +21,7 @@ use vsd_core_media::{
     upload::{
         ffmpeg_args::Excerpt,
         host::{MediaHost, ProcessError, TrackHost, UploadEvent},
-        remux::{Unusual, table::SampleTable},
+        remux::{table::SampleTable, unusual::Unusual},
         track_plan::{MediaPlan, TrackPlan},
     },
 };

@@ -20,7 +20,7 @@ use vsd_core_media::{
     upload::{
         ffmpeg_args::{Excerpt, FIRST_OUTPUT_FD, FfmpegVersion, pass_args},
         host::{ProcessError, Program},
-        remux::{Unusual, table::SampleTable},
+        remux::{table::SampleTable, unusual::Unusual},
         track_plan::{MediaPlan, TrackPlan},
     },
 };

@@ -11,9 +11,9 @@ use bytes::Bytes;
 use vs_core::codec;
 use vsd_base::{boxed, config::MediaConfig};
 use vsd_core_media::upload::remux::{
-    Unusual,
     index::list_samples,
     table::{INDEX_BYTES_MAX, SampleTable},
+    unusual::Unusual,
 };
 
 use super::child::output_for_input;

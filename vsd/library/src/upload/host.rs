@@ -18,7 +18,7 @@ use vsd_core_media::upload::{
     ffmpeg_args::Excerpt,
     head_start::HeadStart,
     host::{MediaHost, ProcessError, ProcessingStage, TrackHost, UploadEvent},
-    remux::{Unusual, table::SampleTable},
+    remux::{table::SampleTable, unusual::Unusual},
     sidecar::Sidecar,
     track_plan::{MediaPlan, TrackPlan},
     upload_host::{Sharing, UploadHost},

@@ -41,10 +41,10 @@ use tokio::{
     time::{Instant, timeout, timeout_at},
 };
 use vs_client::connect::{
-    chain::{CHAIN_HEADER, parse_chain},
+    chain::parse_chain,
     chunk::{
-        ALL_STRIPES_HEADER, CACHED_ON_HEADER, CRC_HEADER, FREES_SPACE_HEADER, INDEX_HEADER,
-        NODE_HEADER, SPIN_UP_HEADER,
+        ALL_STRIPES_HEADER, CACHED_ON_HEADER, CHAIN_HEADER, CRC_HEADER, FREES_SPACE_HEADER,
+        INDEX_HEADER, NODE_HEADER, SPIN_UP_HEADER,
     },
 };
 use vs_core::{

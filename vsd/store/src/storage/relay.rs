@@ -19,7 +19,8 @@ use vs_core::{
 };
 use vsd_core_cluster::cluster::{
     PutError, PutOptions,
-    chain::{ChainAnswer, ChainAnswers, relay_answers},
+    chain::relay_answers,
+    io::{ChainAnswer, ChainAnswers},
 };
 
 /// Reaches the other nodes, whose addresses this folder knows nothing of.

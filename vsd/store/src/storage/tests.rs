@@ -21,7 +21,7 @@ use vs_core::{
     limit::CHUNK_BYTES_MAX,
 };
 use vsd_base::metrics::Metrics;
-use vsd_core_cluster::cluster::{PutError, PutOptions, chain::ChainAnswers};
+use vsd_core_cluster::cluster::{PutError, PutOptions, io::ChainAnswers};
 use vsd_core_engine::storage::{
     ChunkKey, EngineConfig, ReadOnlyReason, VerifiedChunk, WriteOutcome,
 };

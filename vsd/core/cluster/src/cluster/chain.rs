@@ -8,20 +8,10 @@
 //! - An answer names its node, and only that node makes it, after its own sync.
 //! - No node's answer waits for another's, so one slow disk does not delay the quorum.
 
-use futures::{
-    FutureExt, StreamExt,
-    future::ready,
-    stream::{self, BoxStream},
-};
+use futures::{FutureExt, StreamExt, future::ready, stream};
 use vs_core::{id::NodeId, limit::SLOT_NODES_MAX};
 
-use super::io::PutError;
-
-/// The result of a PUT on one node of a chain.
-pub type ChainAnswer = (NodeId, Result<(), PutError>);
-
-/// The answers of a chain's nodes, in any order. Any of them may be missing when it ends.
-pub type ChainAnswers<'a> = BoxStream<'a, ChainAnswer>;
+use super::io::{ChainAnswers, PutError};
 
 /// Whether `own` may pass a chunk on to these nodes. A chain has no loop, and is no longer than a group is wide.
 #[must_use]

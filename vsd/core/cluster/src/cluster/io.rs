@@ -16,6 +16,7 @@
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use bytes::Bytes;
+use futures::stream::BoxStream;
 use vs_core::{
     bucket::Store,
     cipher::StorageKey,
@@ -37,10 +38,7 @@ use vsd_core_state::{
     timing::Timing,
 };
 
-use super::{
-    chain::ChainAnswers,
-    view::{ClusterView, FullNodeReport},
-};
+use super::view::{ClusterView, FullNodeReport};
 
 /// The kind of work that wrote a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -259,6 +257,12 @@ pub enum PutError {
     #[error("{0}")]
     Failed(String),
 }
+
+/// The result of a PUT on one node of a chain.
+pub type ChainAnswer = (NodeId, Result<(), PutError>);
+
+/// The answers of a chain's nodes, in any order. Any of them may be missing when it ends.
+pub type ChainAnswers<'a> = BoxStream<'a, ChainAnswer>;
 
 /// The store of a tier, and its key if it is encrypted.
 #[derive(Clone, Debug)]

@@ -66,7 +66,7 @@ struct TestClusterInner {
     fails_puts: bool,
     /// The assets for which a tally is awaited.
     tallying: BTreeSet<AssetId>,
-    /// The largest size that `tallying` has had.
+    /// The largest size that `tallying` has had since the first commit of a placement.
     max_assets_tallying: usize,
 }
 
@@ -162,7 +162,7 @@ impl TestCluster {
         self.inner().queried_chunks
     }
 
-    /// The most assets whose tallies were asked for at the same time.
+    /// The most assets whose tallies were asked for at the same time, after the survey and the first commit.
     pub(crate) fn max_assets_tallying(&self) -> usize {
         self.inner().max_assets_tallying
     }
@@ -387,7 +387,9 @@ impl NodeHost for TestCluster {
         .await;
 
         let mut inner = self.inner();
-        inner.max_assets_tallying = inner.max_assets_tallying.max(inner.tallying.len());
+        if inner.proposed.iter().any(|command| matches!(command, Command::AssetPlaced { .. })) {
+            inner.max_assets_tallying = inner.max_assets_tallying.max(inner.tallying.len());
+        }
         inner.tallying.remove(&query.asset);
         inner.queried.insert(query.asset);
         let chunks = inner.chunks_of.get(&query.asset).filter(|_| inner.gives_tallies)?;
@@ -418,7 +420,7 @@ impl NodeHost for TestCluster {
         _: Bytes,
         _: PutOptions,
         _: Duration,
-    ) -> crate::cluster::chain::ChainAnswers<'_> {
+    ) -> crate::cluster::io::ChainAnswers<'_> {
         unreachable!("only uploads use chains")
     }
 

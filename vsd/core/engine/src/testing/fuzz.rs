@@ -47,7 +47,7 @@ const PLACE_BYTES: usize = 24;
 const CRC_BYTES: usize = 4;
 /// Reserved bytes of each structure.
 const HEADER_RESERVED: std::ops::Range<usize> = 40..FILE_HEADER_BYTES - CRC_BYTES;
-const RECORD_RESERVED: [std::ops::Range<usize>; 2] = [5..8, 88..RECORD_HEADER_BYTES - CRC_BYTES];
+const RECORD_RESERVED: [std::ops::Range<usize>; 2] = [5..8, 120..RECORD_HEADER_BYTES - CRC_BYTES];
 const ENTRY_RESERVED: std::ops::Range<usize> = 57..ENTRY_BYTES;
 const TRAILER_RESERVED: std::ops::Range<usize> = 36..TRAILER_BYTES - CRC_BYTES;
 /// The number of the fuzzed file.

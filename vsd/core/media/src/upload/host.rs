@@ -15,7 +15,7 @@ use vsd_core_cluster::{cluster::NodeHost, derive::error::NotDerived};
 
 use super::{
     ffmpeg_args::Excerpt,
-    remux::{Unusual, table::SampleTable},
+    remux::{table::SampleTable, unusual::Unusual},
     track_plan::{ConversionMode, MediaPlan, TrackPlan},
 };
 

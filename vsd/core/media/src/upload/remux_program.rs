@@ -8,10 +8,10 @@ use vs_core::{error::Failure, media::boxes::u32_at};
 use super::{
     host::{MediaHost, ProcessError, Program},
     remux::{
-        Unusual,
         remuxer::{Remuxer, TrackBytes},
         table::INDEX_BYTES_MAX,
         timeline::plan_timelines,
+        unusual::Unusual,
     },
     track_plan::{MediaPlan, TrackPlan},
 };

@@ -1,5 +1,6 @@
+use futures::executor::block_on;
 use vs_core::{
-    id::{AssetId, UploadId, VideoId},
+    id::{AssetId, NodeId, UploadId, VideoId},
     layout::Scheme,
     limit::PAGE_ITEMS_MAX,
     state::NodeState,
@@ -7,8 +8,9 @@ use vs_core::{
 use vsd_core_state::{meta::UploadBegin, testing::begin};
 
 use super::*;
-use crate::repair::{
-    migration_queue::MigrationHistory, shrink_queue::ShrinkHistory, stage::TestCluster,
+use crate::{
+    cluster::read::ChunkReader,
+    repair::{migration_queue::MigrationHistory, shrink_queue::ShrinkHistory, stage::TestCluster},
 };
 
 /// A new leader migrates assets for so long.
@@ -190,4 +192,26 @@ fn pending_version_of_a_dead_leader_is_kept_until_drop_delay() {
     };
     cluster.run_leader(urgent, 60);
     assert_eq!(is_changed(&cluster, video), (true, false), "other copies come first");
+}
+
+#[test]
+fn a_chunk_that_belongs_on_this_node_is_confirmed_only_if_some_node_has_it() {
+    let cluster = TestCluster::of(3);
+    let asset = cluster.asset(cluster.add_video(1));
+    let state = cluster.state();
+    let reader =
+        ChunkReader::new(&cluster, &state.view(), asset.id, asset.scheme, asset.placement_epoch)
+            .expect("readable");
+    let tracks = Vec::from_iter(&asset.tracks);
+    let lists =
+        block_on(reader.list_each(asset.version, &tracks)).expect("its parts are committed");
+
+    for (lost_on, is_confirmed) in [(1, true), (2, true), (3, false)] {
+        cluster.lose_video(1, NodeId(lost_on));
+        assert_eq!(
+            block_on(reader.confirm_own_replicas(&lists)).is_ok(),
+            is_confirmed,
+            "{lost_on}"
+        );
+    }
 }

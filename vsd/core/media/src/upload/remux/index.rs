@@ -2,12 +2,12 @@
 
 use std::iter::repeat_n;
 
-use vs_core::media::boxes::{boxes, find, u32_at};
+use vs_core::media::boxes::{boxes, find, u32_at, words_at};
 
 use super::{
-    Unusual, require,
     sample_entry::read_coding,
     table::{Edit, ListedTrack, SAMPLES_MAX, Sample, SampleTable},
+    unusual::{Unusual, require},
 };
 use crate::frames::mp4::{EMPTY_EDIT, IDENTITY_MATRIX, ONE};
 
@@ -189,15 +189,6 @@ fn rows<const N: usize>(table: &[u8]) -> Result<impl ExactSizeIterator<Item = [u
     let rows = table[VERSION_BYTES + 4..].chunks_exact(4 * N);
     require(rows.len() >= count, "a table is cut off")?;
     Ok(rows.take(count).map(|row| words_at(row, 0).unwrap_or([0; N])))
-}
-
-/// `N` big-endian words at a byte offset.
-pub(super) fn words_at<const N: usize>(bytes: &[u8], at: usize) -> Option<[u32; N]> {
-    let mut words = [0; N];
-    for (nth, word) in words.iter_mut().enumerate() {
-        *word = u32_at(bytes, at + 4 * nth)?;
-    }
-    Some(words)
 }
 
 /// The ticks per second in an `mvhd` or `mdhd` of version 0.

@@ -7,28 +7,11 @@
 //! | [`remuxer`] | says which bytes to read, and turns them into fragmented MP4 | the daemon |
 //!
 //! Invariant: the packets of a track and their times are those that ffmpeg would write. Whatever might
-//! make them differ is [`Unusual`], and ffmpeg gets the file.
+//! make them differ is [`Unusual`](unusual::Unusual), and ffmpeg gets the file.
 
 pub mod index;
 pub mod remuxer;
 mod sample_entry;
 pub mod table;
 pub mod timeline;
-
-use serde::{Deserialize, Serialize};
-
-/// Why a file is left to ffmpeg. The text is for logs.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
-#[error("{0}")]
-pub struct Unusual(pub String);
-
-impl From<&str> for Unusual {
-    fn from(why: &str) -> Self {
-        Self(why.to_owned())
-    }
-}
-
-/// Fails with `why` unless the condition holds.
-fn require(condition: bool, why: &str) -> Result<(), Unusual> {
-    if condition { Ok(()) } else { Err(why.into()) }
-}
+pub mod unusual;

@@ -8,9 +8,9 @@ use std::ops::Range;
 use bytes::Bytes;
 
 use super::{
-    Unusual, require,
     table::Sample,
     timeline::{Framing, Timeline},
+    unusual::{Unusual, require},
 };
 use crate::frames::mp4::{SampleHead, copied_fragment_head, to_us};
 

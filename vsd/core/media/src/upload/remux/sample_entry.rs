@@ -1,13 +1,11 @@
 //! Reads how the samples of a track are coded. Only H.264, HEVC and AAC with boxes that we know are ordinary.
 
 use bytes::Bytes;
-use vs_core::media::boxes::{AUDIO_ENTRY_BYTES, VISUAL_ENTRY_BYTES, boxes, find, u32_at};
+use vs_core::media::boxes::{AUDIO_ENTRY_BYTES, VISUAL_ENTRY_BYTES, boxes, find, u32_at, words_at};
 
 use super::{
-    Unusual,
-    index::words_at,
-    require,
     table::{Coding, VideoCoding},
+    unusual::{Unusual, require},
 };
 use crate::frames::mp4::{ONE, boxed};
 

@@ -7,8 +7,8 @@ use vs_core::manifest::TrackKind;
 use vsd_core_state::stream_format::{AudioFormat, VideoCodec, VideoFormat};
 
 use super::{
-    Unusual, require,
     table::{Coding, Edit, ListedTrack, SAMPLES_MAX, Sample, SampleTable, VideoCoding},
+    unusual::{Unusual, require},
 };
 use crate::{
     frames::mp4::{CopiedFormat, EditList, MOVIE_TIMESCALE, boxed, copied_init},
