@@ -16,7 +16,7 @@ use vs_tests::{
     random::Rng,
     sha256, sha256_of,
     storage::{Video, await_healthy, flip_bit, is_derived},
-    wait_for,
+    wait::wait_for,
 };
 
 /// No worker adds renditions, which would count as stored bytes.
