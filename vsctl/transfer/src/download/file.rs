@@ -7,8 +7,7 @@
 //! written.
 
 use std::{
-    fs::{self, OpenOptions, TryLockError},
-    io,
+    fs, io,
     path::Path,
     time::{Duration, UNIX_EPOCH},
 };
@@ -29,6 +28,7 @@ use vs_export::{checksum::has_content, written_files::file_error};
 use super::{
     fetch::{TrackSource, fetch_in_order},
     parallel,
+    part_lock::{check_is_at, open_locked},
     sink::{PartFile, Sink, TrackHasher},
 };
 
@@ -92,31 +92,8 @@ pub async fn to_file(
 ) -> anyhow::Result<()> {
     let mut part = dest.to_owned();
     part.as_mut_os_string().push(mode.part_suffix);
-    let fail = |error: io::Error| file_error(&part, "write", &error);
 
-    let file = if mode.resume && !part.is_symlink() {
-        OpenOptions::new()
-            .read(true)
-            .write(true)
-            .create(true)
-            .truncate(false)
-            .open(&part)
-            .map_err(fail)?
-    } else {
-        // `create_new` does not follow a link that somebody else has put there.
-        let _ = fs::remove_file(&part);
-        OpenOptions::new().read(true).write(true).create_new(true).open(&part).map_err(fail)?
-    };
-
-    if matches!(file.try_lock(), Err(TryLockError::WouldBlock)) {
-        return Err(Failure::new(
-            ErrorCode::Conflict,
-            format!("another download is writing to {}", part.display()),
-        )
-        .into());
-    }
-
-    let mut file = PartFile::new(file, part.clone());
+    let mut file = PartFile::new(open_locked(&part, mode.resume)?, part.clone());
     match source.download_to(&mut file, mode.verification, ChunkCheck::ByCaller).await {
         Err(error) if is_integrity_failure(&error) => {
             debug!(%error, "checking each chunk to find the corrupt one");
@@ -132,6 +109,7 @@ pub async fn to_file(
     let _ = file.file.set_modified(UNIX_EPOCH + Duration::from_millis(modified_ms));
 
     file.sync()?;
+    check_is_at(&file.file, &part)?;
     put_in_place(&part, dest, mode.force)?;
     Ok(())
 }

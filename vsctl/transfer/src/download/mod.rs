@@ -4,6 +4,7 @@ mod coverage;
 pub mod fetch;
 pub mod file;
 mod parallel;
+mod part_lock;
 pub mod recording;
 pub mod salvage;
 pub mod sink;
