@@ -4,6 +4,7 @@ pub mod block_device;
 pub(crate) mod choice;
 pub mod completion;
 pub mod config_file;
+pub mod direct_io;
 pub mod docs;
 pub mod error_codes;
 pub(crate) mod exit;

@@ -11,6 +11,7 @@ use std::{
 
 use bytes::Bytes;
 use tokio::{sync::mpsc, task};
+use vs_client::cli::direct_io::{DIRECT_ALIGNMENT, open_for_direct_writes, suits_direct_writes};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::{Hash, Hasher},
@@ -85,7 +86,9 @@ impl PartFile {
     /// A handle with which several threads read and write the file.
     pub(crate) fn at_offsets(&self) -> Result<Arc<OffsetFile>, Failure> {
         let file = self.file.try_clone().map_err(|error| self.write_error(&error))?;
-        Ok(Arc::new(OffsetFile { file, path: self.path.clone() }))
+        let direct =
+            if suits_direct_writes(&self.path) { open_for_direct_writes(&file).ok() } else { None };
+        Ok(Arc::new(OffsetFile { file, direct, path: self.path.clone() }))
     }
 
     /// Cuts off what lies behind `bytes`, and returns the length of the file.
@@ -131,6 +134,8 @@ impl PartFile {
 /// The incomplete file of a download, for reads and writes at any offset.
 pub(crate) struct OffsetFile {
     file: File,
+    /// The same file, for writes that bypass the page cache.
+    direct: Option<File>,
     path: PathBuf,
 }
 
@@ -143,9 +148,30 @@ impl OffsetFile {
     }
 
     pub(crate) fn write_at(&self, offset: u64, bytes: &[u8]) -> Result<(), Failure> {
-        self.file
-            .write_all_at(bytes, offset)
-            .map_err(|error| file_error(&self.path, "write", &error))
+        let written = match self.write_directly(offset, bytes) {
+            Err(error) if error.kind() == io::ErrorKind::InvalidInput => {
+                self.file.write_all_at(bytes, offset)
+            }
+            written => written,
+        };
+        written.map_err(|error| file_error(&self.path, "write", &error))
+    }
+
+    /// Fails with `InvalidInput`, as the kernel does, if these bytes cannot be written directly.
+    fn write_directly(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
+        let is_aligned = offset.is_multiple_of(DIRECT_ALIGNMENT as u64)
+            && bytes.len().is_multiple_of(DIRECT_ALIGNMENT);
+        let Some(direct) = &self.direct else { return Err(io::ErrorKind::InvalidInput.into()) };
+        if !is_aligned {
+            return Err(io::ErrorKind::InvalidInput.into());
+        }
+        if bytes.as_ptr().addr().is_multiple_of(DIRECT_ALIGNMENT) {
+            return direct.write_all_at(bytes, offset);
+        }
+
+        let mut aligned = transfer_buffer(bytes.len());
+        aligned.as_mut().copy_from_slice(bytes);
+        direct.write_all_at(aligned.as_ref(), offset)
     }
 }
 

@@ -22,10 +22,11 @@ use nix::{
     sys::{statvfs::fstatvfs, uio::pwritev},
 };
 use rustix::io::{ReadWriteFlags, preadv2};
+use vs_client::cli::direct_io::{open_for_direct_writes, suits_direct_writes};
 use vs_core::pool::transfer_buffer;
 use vsd_core_engine::storage::{Disk, DiskSpace};
 
-use super::file_system::{Quirks, suits_direct_writes};
+use super::file_system::Quirks;
 
 /// What `st_blocks` counts in, whatever the file system's own blocks are.
 pub(crate) const STAT_BLOCK_BYTES: u64 = 512;
@@ -182,11 +183,9 @@ impl LocalDir {
     }
 }
 
-/// Writes whole blocks with `O_DIRECT`. They are durable only after a sync, like any others.
+/// Writes whole blocks with `O_DIRECT`.
 fn write_directly(file: &File, parts: &[&[u8]], offset: u64) -> io::Result<()> {
-    // The flag would also apply to the readers of `file`, so the write has a descriptor of its own.
-    let path = format!("/proc/self/fd/{}", file.as_raw_fd());
-    let direct = OpenOptions::new().write(true).custom_flags(libc::O_DIRECT).open(path)?;
+    let direct = open_for_direct_writes(file)?;
 
     // The kernel needs aligned memory, which the buffers of the pool are.
     let mut aligned = transfer_buffer(parts.iter().map(|part| part.len()).sum());

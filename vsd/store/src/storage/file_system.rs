@@ -2,9 +2,8 @@
 
 use std::path::Path;
 
-use nix::sys::statfs::{BTRFS_SUPER_MAGIC, EXT4_SUPER_MAGIC, FsType, NFS_SUPER_MAGIC, statfs};
+use nix::sys::statfs::{BTRFS_SUPER_MAGIC, FsType, NFS_SUPER_MAGIC, statfs};
 
-const XFS_SUPER_MAGIC: FsType = FsType(0x5846_5342);
 const ZFS_SUPER_MAGIC: FsType = FsType(0x2fc1_2fc1);
 
 /// How a file system differs from what the storage engine expects.
@@ -29,11 +28,4 @@ impl Quirks {
             reports_full_late: kind == Some(NFS_SUPER_MAGIC),
         }
     }
-}
-
-/// Whether the file system of `path` gains from `O_DIRECT`, and keeps such writes coherent with the
-/// page cache. Others ignore the flag, cache elsewhere, or add a round trip for each write.
-pub(crate) fn suits_direct_writes(path: &Path) -> bool {
-    statfs(path)
-        .is_ok_and(|stat| [EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC].contains(&stat.filesystem_type()))
 }
