@@ -9,6 +9,7 @@ use std::{
     time::Duration,
 };
 
+use jiff::{civil::DateTime, tz::TimeZone};
 use vs_core::{
     error::{ErrorCode, Failure},
     limit::SHORT_ID_CHARS,
@@ -361,7 +362,7 @@ fn parse_operand(key: &str, cell: Cell<'_>, value: &str) -> Result<Operand, Stri
                 time.map(|time| Operand::Time(Timestamp(time)))
                     .map_err(|_| format!("`{value}` is too far in the past"))
             }
-            None => parse_time(value)
+            None => parse_time(value, TimeZone::system())
                 .map(Operand::Time)
                 .map_err(|why| why + "; for the last week, use `created>7d ago`"),
         },
@@ -386,10 +387,14 @@ fn parse_length(text: &str) -> Result<Duration, String> {
     parse_duration(text).or_else(|error| printed.ok_or_else(|| error.to_string()))
 }
 
-/// A time, or a day, which begins at midnight UTC.
-fn parse_time(value: &str) -> Result<Timestamp, String> {
-    let moment = if value.contains('T') { value.to_owned() } else { format!("{value}T00:00:00Z") };
-    moment.parse().map(Timestamp).map_err(|_| {
+/// A time with its offset, or a day in this zone. That begins at midnight, unless a time follows after a space.
+fn parse_time(value: &str, zone: TimeZone) -> Result<Timestamp, String> {
+    let moment = if value.contains('T') {
+        value.parse()
+    } else {
+        value.parse::<DateTime>().and_then(|day| day.to_zoned(zone)).map(|start| start.timestamp())
+    };
+    moment.map(Timestamp).map_err(|_| {
         format!(
             "invalid date `{value}`: expected a format such as 2026-11-21 or 2026-11-21T08:00:00Z"
         )
@@ -465,6 +470,12 @@ enum Rank {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_day_begins_at_local_midnight() {
+        let start = parse_time("2026-11-21", TimeZone::fixed(jiff::tz::offset(-8)));
+        assert_eq!(start.expect("valid").to_string(), "2026-11-21T08:00:00Z");
+    }
 
     #[test]
     fn every_key_of_a_listed_video_has_a_cell() {

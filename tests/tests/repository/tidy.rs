@@ -75,11 +75,19 @@ const CORES: &[(&str, &str)] = &[
     ("vsctl-console", "vsctl/console"),
 ];
 /// Dependencies that core crates must not have, because they would bring in clocks, sockets and files.
-const NOT_IN_CORES: &[&str] =
-    &["tokio", "nix", "hyper", "tonic", "axum", "rand", "jiff", "tempfile"];
-/// Parts of `std` that touch the world, and clocks.
+const NOT_IN_CORES: &[&str] = &["tokio", "nix", "hyper", "tonic", "axum", "rand", "tempfile"];
+/// Parts of `std` that touch the world, and clocks. `jiff` also reads the files of time zones.
 const WORLDLY: &[&str] = &["fs", "net", "thread", "env", "process"];
-const CLOCKS: &[&str] = &["Instant::now", "SystemTime::now", "UNIX_EPOCH.elapsed"];
+const CLOCKS: &[&str] = &[
+    "Instant::now",
+    "SystemTime::now",
+    "UNIX_EPOCH.elapsed",
+    "Timestamp::now",
+    "Zoned",
+    "TimeZone",
+    "in_tz",
+    "tz::db",
+];
 /// Everything visible at the top.
 const TOP: &[&str] = &[
     "proto",

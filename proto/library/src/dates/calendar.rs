@@ -1,9 +1,13 @@
-//! The Gregorian calendar. A core cannot use `jiff`, which reads the clock and the files of time zones.
+//! The days on which a video can have been recorded, and the names of months. `jiff::civil` does the arithmetic.
 
 use std::ops::RangeInclusive;
 
+use jiff::{SignedDuration, civil::Date};
+
 pub const MINUTE_MS: i64 = 60_000;
 pub const DAY_MS: i64 = 24 * 60 * MINUTE_MS;
+
+const EPOCH: Date = Date::constant(1970, 1, 1);
 
 /// The years in which a video can have been recorded.
 pub const YEARS: RangeInclusive<i64> = 1870..=9998;
@@ -35,38 +39,34 @@ impl CalendarDay {
     /// Returns `None` if there is no such day within [`YEARS`].
     #[must_use]
     pub fn new(year: i64, month: u8, day: u8) -> Option<Self> {
-        (YEARS.contains(&year) && (1..=days_in_month(year, month)).contains(&day)).then_some(Self {
-            year,
-            month,
-            day,
-        })
+        let day = Self { year, month, day };
+        (YEARS.contains(&year) && day.date().is_some()).then_some(day)
     }
 
-    /// Returns the day of a time that counts from 1970.
+    /// Returns the day of a time that counts from 1970. Times beyond the years ±9999 give their first or last day.
     #[must_use]
     pub fn at(ms: i64) -> Self {
-        let days = ms.div_euclid(DAY_MS);
-
-        // 400 years have 146,097 days, so this estimate is at most two years late.
-        let mut year = 1971 + (days * 400).div_euclid(146_097);
-        while days_before_year(year) > days {
-            year -= 1;
+        let date = EPOCH.saturating_add(SignedDuration::from_hours(24 * ms.div_euclid(DAY_MS)));
+        Self {
+            year: date.year().into(),
+            month: date.month().unsigned_abs(),
+            day: date.day().unsigned_abs(),
         }
-
-        let mut rest = days - days_before_year(year);
-        let mut month = 1;
-        while month < 12 && rest >= days_in_month(year, month).into() {
-            rest -= i64::from(days_in_month(year, month));
-            month += 1;
-        }
-        Self { year, month, day: u8::try_from(rest + 1).unwrap_or(1) }
     }
 
+    /// Returns 0 if there is no such day.
     #[must_use]
     pub fn start_ms(self) -> i64 {
-        let before_month: i64 =
-            (1..self.month).map(|month| i64::from(days_in_month(self.year, month))).sum();
-        (days_before_year(self.year) + before_month + i64::from(self.day) - 1) * DAY_MS
+        self.date().map_or(0, |date| date.duration_since(EPOCH).as_secs() * 1_000)
+    }
+
+    fn date(self) -> Option<Date> {
+        Date::new(
+            self.year.try_into().ok()?,
+            self.month.try_into().ok()?,
+            self.day.try_into().ok()?,
+        )
+        .ok()
     }
 
     /// Returns `None` if a day has no such time.
@@ -91,21 +91,4 @@ pub fn month_named(word: &str) -> Option<u8> {
         name.get(..word.len()).is_some_and(|start| start.eq_ignore_ascii_case(word))
     })?;
     (word.len() >= "Jan".len()).then_some(month)
-}
-
-fn leap_years_until(year: i64) -> i64 {
-    year.div_euclid(4) - year.div_euclid(100) + year.div_euclid(400)
-}
-
-fn days_before_year(year: i64) -> i64 {
-    (year - 1970) * 365 + leap_years_until(year - 1) - leap_years_until(1969)
-}
-
-fn days_in_month(year: i64, month: u8) -> u8 {
-    match month {
-        2 => 28 + u8::from(leap_years_until(year) > leap_years_until(year - 1)),
-        4 | 6 | 9 | 11 => 30,
-        1..=12 => 31,
-        _ => 0,
-    }
 }
