@@ -37,6 +37,9 @@ if [ "${1:-}" = tests ]; then
 
   command -v faketime >/dev/null || optional+=(faketime)
   command -v ip >/dev/null || optional+=(iproute2)
+  command -v tinyproxy >/dev/null || optional+=(tinyproxy-bin)
+  command -v mergerfs >/dev/null || optional+=(mergerfs)
+  command -v fusermount3 >/dev/null || optional+=(fuse3)
   command -v zsh >/dev/null || optional+=(zsh)
   command -v fish >/dev/null || optional+=(fish)
   [ -x /sbin/mkfs.btrfs ] || optional+=(btrfs-progs)

@@ -2,6 +2,7 @@
 
 mod brokers;
 mod load;
+mod proxy;
 pub(crate) mod receiver;
 mod stream;
 mod webhooks;

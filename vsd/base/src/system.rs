@@ -128,7 +128,7 @@ pub fn as_millis(duration: Duration) -> u64 {
 }
 
 /// The name of this machine; empty if it cannot be read.
-pub(crate) fn host_name() -> String {
+pub fn host_name() -> String {
     nix::unistd::gethostname().unwrap_or_default().to_string_lossy().into_owned()
 }
 

@@ -84,11 +84,25 @@ pub async fn wait_until_reachable(peer: SocketAddr) {
 
 /// hyper's pool needs a trait that `TokioIo` has only for TCP.
 #[derive(Debug)]
-pub(crate) struct Pooled(TokioIo<NodeStream>);
+pub(crate) struct Pooled {
+    stream: TokioIo<NodeStream>,
+    is_to_proxy: bool,
+}
+
+impl Pooled {
+    pub(crate) fn new(stream: NodeStream) -> Self {
+        Self { stream: TokioIo::new(stream), is_to_proxy: false }
+    }
+
+    /// A connection to an HTTP proxy, which needs the whole URL in each request.
+    pub(crate) fn to_proxy(stream: NodeStream) -> Self {
+        Self { is_to_proxy: true, ..Self::new(stream) }
+    }
+}
 
 impl Connection for Pooled {
     fn connected(&self) -> Connected {
-        Connected::new()
+        Connected::new().proxy(self.is_to_proxy)
     }
 }
 
@@ -98,7 +112,7 @@ impl hyper::rt::Read for Pooled {
         cx: &mut Context<'_>,
         buf: hyper::rt::ReadBufCursor<'_>,
     ) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.0).poll_read(cx, buf)
+        Pin::new(&mut self.stream).poll_read(cx, buf)
     }
 }
 
@@ -108,7 +122,7 @@ impl hyper::rt::Write for Pooled {
         cx: &mut Context<'_>,
         buf: &[u8],
     ) -> Poll<io::Result<usize>> {
-        Pin::new(&mut self.0).poll_write(cx, buf)
+        Pin::new(&mut self.stream).poll_write(cx, buf)
     }
 
     fn poll_write_vectored(
@@ -116,19 +130,19 @@ impl hyper::rt::Write for Pooled {
         cx: &mut Context<'_>,
         bufs: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        Pin::new(&mut self.0).poll_write_vectored(cx, bufs)
+        Pin::new(&mut self.stream).poll_write_vectored(cx, bufs)
     }
 
     fn is_write_vectored(&self) -> bool {
-        self.0.is_write_vectored()
+        self.stream.is_write_vectored()
     }
 
     fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.0).poll_flush(cx)
+        Pin::new(&mut self.stream).poll_flush(cx)
     }
 
     fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.0).poll_shutdown(cx)
+        Pin::new(&mut self.stream).poll_shutdown(cx)
     }
 }
 
@@ -179,7 +193,7 @@ impl Service<Uri> for Dialer {
             let opened =
                 tokio::time::timeout(limit, open_stream(stream, &[], tls.as_deref())).await;
             let stream = opened.map_err(io::Error::from)??;
-            Ok(Pooled(TokioIo::new(stream)))
+            Ok(Pooled::new(stream))
         })
     }
 }

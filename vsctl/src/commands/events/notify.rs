@@ -74,10 +74,15 @@ pub(crate) struct NotifierName {
     name: String,
 }
 
+/// Healthchecks would wait for a day and an hour, and a check that wants POST ignores a GET without an error.
+const HEARTBEAT_ADVICE: &str =
+    "set the check's period to 5 minutes and its grace time to 10, and let it accept GET requests";
+
 /// Runs a subcommand of `vsctl notify`.
 pub(crate) async fn run(command: NotifyCommand, app: &App) -> anyhow::Result<Exit> {
     NOTIFIERS.check(&app.style)?;
     let dry_run = app.dry_run;
+    let adds_heartbeat = matches!(&command, NotifyCommand::Add(args) if args.heartbeat);
 
     let (notifier, plan, done) = match command {
         NotifyCommand::Ls => {
@@ -111,6 +116,9 @@ pub(crate) async fn run(command: NotifyCommand, app: &App) -> anyhow::Result<Exi
 
     let name = &notifier.name;
     app.report_change(&format!("{plan} notifier {name}"), &format!("{done} notifier {name}"));
+    if adds_heartbeat && !dry_run {
+        app.ui.message(HEARTBEAT_ADVICE);
+    }
     output::data(&app.style, &NOTIFIERS, &row_of(&notifier))?;
     Ok(Exit::Ok)
 }

@@ -3,7 +3,7 @@
 use hyper::{Uri, http::uri::Authority};
 use percent_encoding::percent_decode_str;
 use serde::Deserialize;
-use vs_client::outbound::http::check_not_link_local;
+use vs_client::outbound::addresses::check_not_link_local;
 use vs_core::error::{ErrorCode, Failure};
 use vsd_core_state::meta::table::sinks::SINK_URL_CHARS_MAX;
 

@@ -4,10 +4,15 @@ use std::time::Duration;
 
 use base64::prelude::{BASE64_STANDARD, Engine};
 use bytes::Bytes;
+use http_body_util::{BodyExt, Limited};
 use hyper::{Request, Uri, header};
+use serde::Deserialize;
 use tokio::time::timeout;
 use vs_client::outbound::http::HttpClient;
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::sanitize,
+};
 use vsd_core_state::meta::table::sinks::{NotifierKind, SinkSpec};
 use vsd_meta::Meta;
 
@@ -15,6 +20,8 @@ use super::{announcements::Announcement, mail::Mailer};
 use crate::sinks::address::{Address, invalid};
 
 const SEND_TIMEOUT: Duration = Duration::from_secs(15);
+const REFUSAL_BYTES_MAX: usize = 4 << 10;
+const REASON_CHARS_MAX: usize = 200;
 
 pub(crate) enum Channel {
     Ntfy(Endpoint),
@@ -102,18 +109,22 @@ impl Channel {
                 Self::Ntfy(endpoint) => {
                     // In the encoding of RFC 2047, any text is safe in a header.
                     let title = format!("=?UTF-8?B?{}?=", BASE64_STANDARD.encode(&message.subject));
-                    let priority = if message.is_urgent { "high" } else { "default" };
-                    let request = Request::builder()
-                        .method("POST")
-                        .header("x-title", title)
-                        .header("x-priority", priority);
+                    let mut request = Request::builder().method("POST").header("x-title", title);
+                    if !endpoint.names_priority() {
+                        let priority = if message.is_urgent { "high" } else { "default" };
+                        request = request.header("x-priority", priority);
+                    }
                     endpoint.call(request, body).await
                 }
             }
         };
         timeout(SEND_TIMEOUT, Box::pin(sending)).await.unwrap_or_else(|_| {
             let what = format!("the server timed out after {} s", SEND_TIMEOUT.as_secs());
-            Err(Failure::new(ErrorCode::OtherServer, what))
+            let hint = match self {
+                Self::Mail(mailer) => mailer.hint_for_silence().map(str::to_owned),
+                Self::Ntfy(_) | Self::Heartbeat(_) => None,
+            };
+            Err(Failure { hint, ..Failure::new(ErrorCode::OtherServer, what) })
         })
     }
 }
@@ -153,13 +164,40 @@ impl Endpoint {
             Failure::new(ErrorCode::Invalid, "the token is not a valid HTTP header value")
         })?;
 
-        let status = self.client.send(request).await?.status();
-        if status.is_success() {
-            Ok(())
-        } else {
-            Err(Failure::new(ErrorCode::OtherServer, format!("the server returned {status}")))
+        let (head, body) = self.client.send(request).await?.into_parts();
+        if head.status.is_success() {
+            return Ok(());
         }
+
+        let mut failure =
+            Failure::new(ErrorCode::OtherServer, format!("the server returned {}", head.status));
+        if let Ok(body) = Limited::new(body, REFUSAL_BYTES_MAX).collect().await {
+            failure.why.extend(self.reason_in(&body.to_bytes()));
+        }
+        Err(failure)
     }
+
+    /// The reason that ntfy gives for a refusal, without the path of the address.
+    fn reason_in(&self, body: &[u8]) -> Option<String> {
+        let Refusal { mut error } = serde_json::from_slice(body).ok()?;
+        for secret in self.url.path().split('/').filter(|name| !name.is_empty()) {
+            error = error.replace(secret, "(topic)");
+        }
+        Some(sanitize(&error.chars().take(REASON_CHARS_MAX).collect::<String>()).to_string())
+    }
+
+    /// Whether the address chooses ntfy's priority, which a header would override.
+    fn names_priority(&self) -> bool {
+        let keys = self.url.query().into_iter().flat_map(|query| query.split('&'));
+        keys.filter_map(|pair| pair.split_once('='))
+            .any(|(key, _)| matches!(key, "x-priority" | "priority" | "prio" | "p"))
+    }
+}
+
+/// The body of ntfy's errors.
+#[derive(Deserialize)]
+struct Refusal {
+    error: String,
 }
 
 #[cfg(test)]
@@ -194,6 +232,21 @@ mod tests {
             let refusal = kind_of(url, secret).expect_err(url);
             assert!(!format!("{refusal:?}").contains("hidden"), "{refusal:?}");
         }
+    }
+
+    #[test]
+    fn a_reason_of_ntfy_is_passed_on_without_the_topic() {
+        let endpoint = Endpoint::new("http://ntfy.lan/hidden", None, "").expect("it is valid");
+        let reason = endpoint.reason_in(br#"{"code":40010,"error":"hidden is not allowed"}"#);
+        assert_eq!(reason.as_deref(), Some("(topic) is not allowed"));
+    }
+
+    #[test]
+    fn an_address_can_choose_the_priority() {
+        let names_priority =
+            |url| Endpoint::new(url, None, "").expect("it is valid").names_priority();
+        assert!(names_priority("http://ntfy.lan/topic?tags=a&priority=5"));
+        assert!(!names_priority("http://ntfy.lan/topic?tags=priority"));
     }
 
     proptest! {
