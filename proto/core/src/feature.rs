@@ -110,6 +110,14 @@ pub enum Feature {
     /// Audit entries name their targets, and the library remembers what each recovery may have lost, when a snapshot was
     /// saved, and which notifiers a restore could not bring back.
     RecoveryNotes,
+    /// Closed captions are noted at the upload, and extracted by a job.
+    Captions,
+    /// A draft records the rules that its pieces are encoded by.
+    RenditionRules,
+    /// The note of a backup can say that its disk is not identified.
+    UnknownBackupDisks,
+    /// The names that were sent over WebDAV include empty files.
+    EmptyFiles,
 }
 
 impl Feature {
@@ -165,7 +173,11 @@ impl Feature {
             | Self::PrivatePhones
             | Self::PinAttempts
             | Self::NarrowStripes
-            | Self::RecoveryNotes => 25,
+            | Self::RecoveryNotes
+            | Self::Captions
+            | Self::RenditionRules
+            | Self::UnknownBackupDisks
+            | Self::EmptyFiles => 25,
         }
     }
 

@@ -377,6 +377,10 @@ row! {
         chunks: u64 = track.chunks,
         sha256: Option<String> = hash_text(&track.sha256),
         hdr: Option<String> = non_empty(&track.hdr),
+        /// For 360-degree video, `equirectangular` or `cubemap`.
+        projection: Option<String> = non_empty(&track.projection),
+        /// For stereo video, `top-bottom` or `side-by-side`.
+        stereo: Option<String> = non_empty(&track.stereo),
         /// The tracks that a derived original is rebuilt from. Empty if the track is stored.
         derived_from: Vec<String> = track.sources.iter().map(|source| source.name.clone()).collect(),
         /// BCP 47, such as `pt-BR`.

@@ -8,6 +8,7 @@ use vs_core::{
     media::{
         details::{Chapter, TrackDetails, TrackFlag, caption},
         language::LanguageTag,
+        spatial::{Projection, StereoLayout},
     },
 };
 
@@ -162,6 +163,8 @@ pub fn track_info(track: &Track) -> v1::TrackInfo {
         width: picture.width,
         height: picture.height,
         hdr: picture.hdr.map(|hdr| hdr.as_str().to_owned()).unwrap_or_default(),
+        projection: Projection::of_init(&track.init).map_or("", Projection::as_str).to_owned(),
+        stereo: StereoLayout::of_init(&track.init).map_or("", StereoLayout::as_str).to_owned(),
         fps_milli: track.fps_milli,
         sample_rate: track.sample_rate,
         channels: track.channels,

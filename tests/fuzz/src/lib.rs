@@ -8,6 +8,7 @@ mod mp4;
 mod rtmp;
 mod sample_table;
 mod texts;
+mod video_headers;
 
 use vsd_core_engine::testing::fuzz::Decoder;
 
@@ -35,6 +36,7 @@ impl Parser {
             "rtmp" => rtmp::accepts,
             "sample-table" => sample_table::accepts,
             "subtitles" => texts::accepts_subtitles,
+            "video-headers" => video_headers::accepts,
             "journal" => return Some(Self::Journal),
             _ => {
                 return Decoder::ALL

@@ -1,6 +1,10 @@
 //! File systems of limited size, where the machine allows mounting.
 
-use std::path::{Path, PathBuf};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::Command,
+};
 
 use nix::sys::statvfs::statvfs;
 
@@ -41,6 +45,25 @@ impl Mount {
             program::run(program::bare("sh").args(["-c", script]).arg(at).args([size, kind]));
         if output.code != 0 {
             eprintln!("skipped: {kind} cannot be mounted ({})", output.err.trim());
+            return None;
+        }
+        Some(Self(at.to_owned()))
+    }
+
+    /// Mounts a pool of one branch at a new folder. `None` without mergerfs or FUSE.
+    #[must_use]
+    pub fn mergerfs(at: &Path, branch: &Path) -> Option<Self> {
+        let script = r#"mergerfs -o minfreespace=1M "$1" "$0""#;
+        Self::by_fuse(at, program::bare("sh").args(["-c", script]).arg(at).arg(branch))
+    }
+
+    /// Creates a folder, and runs a command that mounts it and returns. `None` if that fails.
+    #[must_use]
+    pub fn by_fuse(at: &Path, command: &mut Command) -> Option<Self> {
+        fs::create_dir(at).expect("the folder is created");
+        let output = program::run(command);
+        if output.code != 0 {
+            eprintln!("skipped: mounting is not allowed ({})", output.err.trim());
             return None;
         }
         Some(Self(at.to_owned()))

@@ -3,6 +3,7 @@
 mod collections;
 mod equal_files;
 mod family;
+mod file_managers;
 mod folder_access;
 mod folders;
 mod guesses;

@@ -182,7 +182,7 @@ fn a_clip_is_known_by_its_bytes() {
         http::ask(node.addr(), method, "/dav/Trip/Lake.mp4", &[], body).expect("the node answers")
     };
 
-    // An empty upload and a broken one leave nothing.
+    // A broken upload leaves nothing, not even the empty file that it was to fill.
     assert_eq!(ask("PUT", &[]).status, 201);
     let mut broken = TcpStream::connect(node.addr()).expect("the node listens");
     write!(
@@ -194,7 +194,7 @@ fn a_clip_is_known_by_its_bytes() {
     poll_slowly("the upload to begin", || tools.sessions(&[]).pop());
     drop(broken);
     poll_slowly("the upload to end", || tools.sessions(&[]).is_empty().then_some(()));
-    assert_eq!(ask("PROPFIND", &[]).status, 404);
+    poll_slowly("the name to go", || (ask("PROPFIND", &[]).status == 404).then_some(()));
 
     write_video(tools, "first");
     let script = b"mkcol Trip\nput videos/first Trip/7f3a.tmp\nmove Trip/7f3a.tmp Trip/Lake.mp4\n";

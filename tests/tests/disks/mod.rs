@@ -1,6 +1,7 @@
 //! One machine with failing disks: the mirror, healing and salvage, and how the owner hears of it.
 
 mod damage;
+mod identity;
 mod mirror;
 mod notifier_servers;
 mod notifiers;

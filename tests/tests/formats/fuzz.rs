@@ -116,6 +116,12 @@ fn credentials() {
     target("credentials", vec![sample.into()], |_| false).run();
 }
 
+/// The corpus has the configurations that x264 and x265 write, and a frame with closed captions.
+#[test]
+fn video_headers() {
+    target("video-headers", Vec::new(), |_| false).run();
+}
+
 /// Fuzzes RTMP connections. The corpus is what ffmpeg sent after its handshake, in each of the three codecs.
 #[test]
 fn rtmp_connections() {

@@ -6,6 +6,7 @@ mod cut_clips;
 pub(crate) mod encoding;
 mod everyday;
 mod hardware;
+mod pictures;
 mod pieces;
 mod remux;
 mod renditions;

@@ -1,6 +1,7 @@
 //! Audio, subtitles, chapters and dates as real files have them, and making the tracks of stored
 //! videos anew. `tests/browser/audio.test.js` and `tracks.test.js` play them in Chromium.
 
+mod captions;
 mod details;
 mod folders;
 mod library;

@@ -1,6 +1,8 @@
 //! The text, the languages and the flags of subtitles.
 
-use encoding_rs::{GBK, KOI8_U, SHIFT_JIS, WINDOWS_1250, WINDOWS_1251, WINDOWS_1252, WINDOWS_1254};
+use encoding_rs::{
+    GBK, KOI8_U, SHIFT_JIS, WINDOWS_1250, WINDOWS_1251, WINDOWS_1252, WINDOWS_1254, WINDOWS_1255,
+};
 use serde_json::json;
 use vs_tests::line::vsctl;
 
@@ -179,4 +181,20 @@ fn an_upload_says_what_becomes_of_bitmap_subtitles() {
     library
         .upload(&["Pgs.mkv", "--keep-original=false"])
         .says(&["bitmap subtitles (English), which are kept only"]);
+}
+
+#[test]
+fn right_to_left_subtitles_for_older_players_are_marked_in_files_and_in_videos() {
+    let library = Library::start();
+    library.clip("plain.mp4");
+    library.write("inside.srt", subrip(".القارب هنا"));
+    library.ffmpeg("-i plain.mp4 -i inside.srt -c copy", "Harbour.mkv");
+    library.write("Harbour.he.srt", WINDOWS_1255.encode(&subrip(".הסירה כבר כאן")).0);
+    library.write("Harbour.fa.srt", subrip("قایق می\u{200c}رسد."));
+    library.upload(&["Harbour.mkv"]);
+
+    let tracks = library.tracks("Harbour", "subtitle");
+    let texts = Vec::from_iter(tracks.iter().map(|track| library.subtitles("Harbour", track)));
+    let lines = Vec::from_iter(texts.iter().filter_map(|text| text.trim_end().lines().last()));
+    assert_eq!(lines, ["\u{200e}.القارب هنا", "قایق می\u{200c}رسد.", "\u{200e}.הסירה כבר כאן"]);
 }

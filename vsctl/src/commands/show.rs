@@ -343,6 +343,12 @@ fn describe(stream: &Value) -> String {
     if stream["hdr"].is_string() {
         words.push(format!("HDR ({})", text(stream, "hdr")));
     }
+    if stream["projection"].is_string() {
+        words.push(format!("360° ({})", text(stream, "projection")));
+    }
+    if stream["stereo"].is_string() {
+        words.push(format!("3D ({})", text(stream, "stereo")));
+    }
     if number(stream, "sample_rate") > 0 {
         words.push(format!(
             "{} Hz {} ch",

@@ -14,12 +14,14 @@ use axum::{
     http::header,
     response::{IntoResponse, Response},
 };
+use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use jiff::tz::TimeZone;
 use moka::{future::Cache, policy::EvictionPolicy};
 use tokio::sync::Semaphore;
 use vs_core::{
     error::Failure,
+    hash::Hash,
     id::{AssetId, Version, VideoId},
 };
 use vs_wire::v1;
@@ -61,6 +63,14 @@ struct MediaKey {
     is_damaged: bool,
 }
 
+/// The metadata files that Finder has sent over WebDAV, by their sender and path.
+pub(crate) type FinderFiles = Cache<(Hash, Hash), Bytes>;
+
+const FINDER_FILES_BYTES_MAX: u64 = 16 << 20;
+const FINDER_FILE_TTL: Duration = Duration::from_secs(600);
+/// What such a file costs beside its content, so that empty ones count too.
+const FINDER_ENTRY_BYTES: usize = 256;
+
 /// The gateway, as a handler takes it.
 pub(crate) type Shared = State<Arc<Gateway>>;
 
@@ -76,6 +86,7 @@ pub struct Gateway {
     banner: tokio::sync::Mutex<Option<(Instant, String)>>,
     media: Cache<MediaKey, Arc<Media>>,
     playing: Memo<VideoId, (Arc<VideoRecord>, Arc<Media>)>,
+    pub(crate) finder_files: FinderFiles,
     pub(crate) served_bytes: ServedBytes,
     pub(crate) all_served_bytes: Arc<AtomicU64>,
     pub(crate) event_slots: Arc<Semaphore>,
@@ -102,6 +113,13 @@ impl Gateway {
                 media.video.memory_bytes().try_into().unwrap_or(u32::MAX)
             })
             .time_to_live(OPEN_VIDEO_TTL);
+        let finder_files = Cache::builder()
+            .max_capacity(FINDER_FILES_BYTES_MAX)
+            .eviction_policy(EvictionPolicy::lru())
+            .weigher(|_, content: &Bytes| {
+                (FINDER_ENTRY_BYTES + content.len()).try_into().unwrap_or(u32::MAX)
+            })
+            .time_to_live(FINDER_FILE_TTL);
 
         Self {
             playing: Memo::new(operations.node.meta.watch_applied()),
@@ -111,6 +129,7 @@ impl Gateway {
             node_checks: Default::default(),
             banner: Default::default(),
             media: media.build(),
+            finder_files: finder_files.build(),
             served_bytes: ServedBytes::default(),
             all_served_bytes: Arc::default(),
             event_slots: Arc::new(Semaphore::new(EVENT_STREAMS_MAX)),

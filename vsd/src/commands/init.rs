@@ -117,6 +117,9 @@ fn suggest_mirror(config: &Config) -> Option<String> {
 
     let mut rooms = BTreeMap::new();
     for (dir, place) in dirs.iter().zip(topology.places) {
+        if !place.is_identified {
+            return None;
+        }
         let space = ReadOnlyDisk::new(dir).space().ok()?;
         rooms.insert(place.disk, space.available_bytes(config.storage.full_percent));
     }

@@ -5,7 +5,7 @@ use std::{
     time::Instant,
 };
 
-use vs_client::{cli::file_system::failure_domains_of, connect::traffic};
+use vs_client::{cli::file_system::FailureDomains, connect::traffic};
 use vs_wire::v1;
 use vsd_base::{config::Config, system::as_millis};
 use vsd_cluster::{disks::keeper::DiskKeeper, journal::given_up::keeper::GivenUpKeeper};
@@ -35,7 +35,8 @@ pub(super) fn local_node_info(
     let whisper = Whisper::new(config);
     let store = store.clone();
     let folders = config.chunk_dirs().into_iter().chain([config.node.data_dir.clone()]);
-    let file_systems: Vec<_> = folders.flat_map(|folder| failure_domains_of(&folder)).collect();
+    let file_systems: Vec<_> =
+        folders.flat_map(|folder| FailureDomains::of(&folder).names()).collect();
     let reserve = reserve.clone();
     let started = Instant::now();
 

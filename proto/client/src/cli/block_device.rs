@@ -1,4 +1,7 @@
-//! Finds the whole disks beneath a path, through partitions, LVM, LUKS, software RAID and btrfs.
+//! Finds the whole disks beneath a path, through partitions, LVM, LUKS, software RAID, btrfs and mergerfs.
+//!
+//! It needs neither `/dev`, which has no disks under `PrivateDevices=yes` and in a container, nor `/sys/dev`,
+//! which Podman hides.
 
 use std::{
     collections::BTreeSet,
@@ -9,10 +12,19 @@ use std::{
 
 use nix::sys::stat::{major, minor};
 
+const BLOCK_DEVICES: &str = "/sys/class/block";
+const MERGERFS: &str = "fuse.mergerfs";
+const MEMORY_FILE_SYSTEMS: [&str; 2] = ["tmpfs", "ramfs"];
+const NETWORK_FILE_SYSTEMS: [&str; 8] =
+    ["nfs", "nfs4", "cifs", "smb3", "9p", "ceph", "fuse.sshfs", "fuse.glusterfs"];
+/// The longest value of an extended attribute on Linux.
+const ATTRIBUTE_BYTES_MAX: usize = 64 << 10;
+
 /// A line of `/proc/self/mounts`.
 #[derive(Debug)]
 pub struct Mount {
     source: String,
+    point: PathBuf,
     /// The type of its file system.
     pub kind: String,
 }
@@ -21,35 +33,91 @@ impl Mount {
     /// Returns the innermost mount that holds a path.
     #[must_use]
     pub fn of(path: &Path) -> Option<Self> {
-        let path = path.canonicalize().ok()?;
-        let mounts = fs::read_to_string("/proc/self/mounts").ok()?;
+        Self::all_around(path).pop()
+    }
 
-        let holding = mounts.lines().filter_map(|line| {
+    /// The mounts whose folders a path is in, the innermost last.
+    fn all_around(path: &Path) -> Vec<Self> {
+        let (Ok(path), Ok(lines)) = (path.canonicalize(), fs::read_to_string("/proc/self/mounts"))
+        else {
+            return Vec::new();
+        };
+
+        let parse = |line: &str| {
             let mut fields = line.split(' ').map(|field| field.replace("\\040", " "));
-            let source = fields.next()?;
-            let point = fields.next().filter(|point| path.starts_with(point))?;
-            Some((point.len(), Self { source, kind: fields.next()? }))
-        });
-        holding.max_by_key(|(length, _)| *length).map(|(_, mount)| mount)
+            Some(Self {
+                source: fields.next()?,
+                point: fields.next()?.into(),
+                kind: fields.next()?,
+            })
+        };
+        let mut mounts: Vec<_> = lines.lines().filter_map(parse).collect();
+        mounts.retain(|mount| path.starts_with(&mount.point));
+        mounts.sort_by_key(|mount| mount.point.as_os_str().len());
+        mounts
+    }
+
+    /// Whether it is a dataset of ZFS. The name of its pool does not tell which disks that has.
+    #[must_use]
+    pub fn is_zfs(&self) -> bool {
+        self.kind == "zfs"
+    }
+
+    #[must_use]
+    pub fn is_in_memory(&self) -> bool {
+        MEMORY_FILE_SYSTEMS.contains(&self.kind.as_str())
+    }
+
+    #[must_use]
+    pub fn is_on_network(&self) -> bool {
+        NETWORK_FILE_SYSTEMS.contains(&self.kind.as_str())
+    }
+
+    /// The directories that a mergerfs pool joins. `None` if only a part of the pool is mounted here.
+    fn pool_branches(&self) -> Option<Vec<PathBuf>> {
+        // The source of the mount has only what differs between their paths.
+        let mut list = vec![0; ATTRIBUTE_BYTES_MAX];
+        let control_file = self.point.join(".mergerfs");
+        let length =
+            rustix::fs::getxattr(control_file, "user.mergerfs.srcmounts", &mut list[..]).ok()?;
+        Some(str::from_utf8(&list[..length]).ok()?.split(':').map(PathBuf::from).collect())
     }
 }
 
 /// Returns the kernel's names of the disks that hold a path, or the name of its ZFS pool. The set is
-/// empty if they cannot be found, as for a network share.
+/// empty unless all of them can be found, as for a network share.
 #[must_use]
 pub fn disks_of(path: &Path) -> BTreeSet<String> {
+    // `ReadWritePaths` mounts a folder of a pool once more, and only the pool's top knows the branches.
+    let device_of = |path: &Path| fs::metadata(path).map(|metadata| metadata.dev()).ok();
+    let mut mounts = Mount::all_around(path).into_iter().filter(|mount| mount.kind == MERGERFS);
+    let Some(branches) = mounts.find_map(|mount| {
+        if device_of(&mount.point) == device_of(path) { mount.pool_branches() } else { None }
+    }) else {
+        return disks_of_file_system(path);
+    };
+
+    let of_branches = Vec::from_iter(branches.iter().map(|branch| disks_of_file_system(branch)));
+    if of_branches.iter().any(BTreeSet::is_empty) {
+        return BTreeSet::new();
+    }
+    of_branches.into_iter().flatten().collect()
+}
+
+fn disks_of_file_system(path: &Path) -> BTreeSet<String> {
     let Ok(metadata) = fs::metadata(path) else { return BTreeSet::new() };
     if let Some(device) = sysfs_entry(metadata.dev()) {
         return disks_below(&device);
     }
 
     // Each subvolume and each dataset has a device number of its own, which names no device.
-    let Some(Mount { source, kind }) = Mount::of(path) else { return BTreeSet::new() };
+    let Some(Mount { source, kind, .. }) = Mount::of(path) else { return BTreeSet::new() };
     if kind == "zfs" {
         return source.split('/').take(1).map(str::to_owned).collect();
     }
-    let source = fs::metadata(source).ok().filter(|source| source.file_type().is_block_device());
-    let Some(device) = source.and_then(|source| sysfs_entry(source.rdev())) else {
+    let Some(device) =
+        device_named(Path::new(BLOCK_DEVICES), &source).or_else(|| device_at(&source))
+    else {
         return BTreeSet::new();
     };
     with_btrfs_members(Path::new("/sys/fs/btrfs"), device)
@@ -71,8 +139,31 @@ fn linked_from(folder: &Path) -> Vec<PathBuf> {
     entries.flat_map(|entry| fs::canonicalize(entry.path())).collect()
 }
 
+/// The folder in sysfs of the device with this number.
 fn sysfs_entry(device: u64) -> Option<PathBuf> {
-    fs::canonicalize(format!("/sys/dev/block/{}:{}", major(device), minor(device))).ok()
+    let number = format!("{}:{}", major(device), minor(device));
+    find_device(Path::new(BLOCK_DEVICES), "dev", &number)
+}
+
+/// The folder in sysfs of a device that a mount names, such as `/dev/sda2` or `/dev/mapper/home`.
+fn device_named(block_devices: &Path, source: &str) -> Option<PathBuf> {
+    match source.strip_prefix("/dev/mapper/") {
+        Some(name) => find_device(block_devices, "dm/name", name),
+        None => fs::canonicalize(block_devices.join(source.strip_prefix("/dev/")?)).ok(),
+    }
+}
+
+/// The folder in sysfs of a device file, which may have any name.
+fn device_at(path: &str) -> Option<PathBuf> {
+    let file = fs::metadata(path).ok().filter(|file| file.file_type().is_block_device())?;
+    sysfs_entry(file.rdev())
+}
+
+fn find_device(block_devices: &Path, attribute: &str, value: &str) -> Option<PathBuf> {
+    let has_value = |device: &PathBuf| {
+        fs::read_to_string(device.join(attribute)).is_ok_and(|text| text.trim() == value)
+    };
+    linked_from(block_devices).into_iter().find(has_value)
 }
 
 fn disks_below(device: &Path) -> BTreeSet<String> {
@@ -93,6 +184,20 @@ mod tests {
     use std::os::unix::fs::symlink;
 
     use super::*;
+
+    #[test]
+    fn the_source_of_a_mount_is_found_without_its_device_file() {
+        let sysfs = tempfile::tempdir().expect("a folder is created");
+        let root = sysfs.path().canonicalize().expect("it exists");
+        for folder in ["sda2", "dm-3/dm"] {
+            fs::create_dir_all(root.join(folder)).expect("a folder is created");
+        }
+        fs::write(root.join("dm-3/dm/name"), "home\n").expect("it is written");
+
+        assert_eq!(device_named(&root, "/dev/sda2"), Some(root.join("sda2")));
+        assert_eq!(device_named(&root, "/dev/mapper/home"), Some(root.join("dm-3")));
+        assert_eq!(device_named(&root, "/dev/root"), None);
+    }
 
     #[test]
     fn stacked_devices_lead_to_their_whole_disks() {

@@ -1,7 +1,7 @@
 //! Decodes subtitle files, which do not say what their encoding is.
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
-use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
+use encoding_rs::{Encoding, ISO_8859_8, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1255};
 use vs_core::media::language::LanguageTag;
 
 /// The detector takes its hint as a top-level domain. These are the languages that are not written
@@ -131,12 +131,16 @@ fn detect(bytes: &[u8], language: Option<&LanguageTag>) -> &'static Encoding {
 
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
     detector.feed(bytes, true);
-    detector.guess(country.map(str::as_bytes), Utf8Detection::Deny)
+    let guess = detector.guess(country.map(str::as_bytes), Utf8Detection::Deny);
+
+    // The detector takes punctuation before words for a sign of ISO-8859-8, but older subtitles have that in
+    // Windows-1255. It has the same letters, and also quotes, vowels and the ellipsis.
+    if guess == ISO_8859_8 { WINDOWS_1255 } else { guess }
 }
 
 #[cfg(test)]
 mod tests {
-    use encoding_rs::{BIG5, EUC_KR, GBK, WINDOWS_1251, WINDOWS_1253, WINDOWS_1255, WINDOWS_1256};
+    use encoding_rs::{BIG5, EUC_KR, GBK, WINDOWS_1251, WINDOWS_1253, WINDOWS_1256};
 
     use super::*;
 
@@ -158,6 +162,15 @@ mod tests {
             let notice = decoded.notice.expect("it was guessed");
             let named = notice.split([' ', ';']).nth(2).and_then(|name| parse_encoding(name).ok());
             assert_eq!(named.expect(&notice).encode(text).0, encoding.encode(text).0);
+        }
+    }
+
+    #[test]
+    fn punctuation_before_the_words_does_not_mislead_the_guess() {
+        let hebrew = ".הסירה כבר כאן\n!חכה ליד המגדלור\n…נצא בערב, אחרי הארוחה\n?איפה כולם";
+        let arabic = ".القارب هنا\n!انتظر عند المنارة\n…سنغادر مساء\n.لا تتأخر عن الموعد";
+        for (encoding, text) in [(WINDOWS_1255, hebrew), (WINDOWS_1256, arabic)] {
+            assert_eq!(decode(&encoding.encode(text).0, None, None).text, text);
         }
     }
 

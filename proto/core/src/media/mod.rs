@@ -1,6 +1,7 @@
 //! What the daemon and its clients both know about the inside of a track.
 
 pub mod boxes;
+pub mod captions;
 pub mod details;
 pub mod index;
 pub mod kept_range;
@@ -11,4 +12,5 @@ pub mod picture;
 pub mod rendition;
 #[doc(hidden)]
 pub mod sample_mp4;
+pub mod spatial;
 pub mod transcript;

@@ -2,17 +2,24 @@
 //! SubStation Alpha inside one, so both give the same cues.
 
 mod cue;
+mod direction;
 pub mod file_name;
+mod roll_up;
 mod rolling;
 mod subrip;
 mod substation;
 pub mod webvtt;
 
 pub use cue::{EMPTY_WEBVTT, escape};
+pub use direction::with_line_directions;
 
 /// Converts SubRip, SubStation Alpha or WebVTT. `None` if the text has no cue.
 #[must_use]
 pub fn to_webvtt(text: &str) -> Option<String> {
+    convert(text).map(with_line_directions)
+}
+
+fn convert(text: &str) -> Option<String> {
     let text = text.replace(['\0', '\u{1a}', '\u{feff}'], "");
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
     if text.trim_start().starts_with("WEBVTT") {
@@ -38,6 +45,16 @@ pub fn extracted_to_webvtt(text: &str) -> Option<String> {
     to_webvtt(&lines.join("\n"))
 }
 
+/// Converts the SubStation Alpha that ffmpeg has decoded from closed captions. `None` if it has no cue.
+/// `rolls_up_at` tells whether the captions roll up at a time in milliseconds.
+#[must_use]
+pub fn captions_to_webvtt(text: &str, rolls_up_at: impl Fn(u64) -> bool) -> Option<String> {
+    let (rolling, mut cues): (Vec<_>, Vec<_>) =
+        substation::cues(text).into_iter().partition(|cue| rolls_up_at(cue.start_ms));
+    cues.extend(roll_up::without_repeated_rows(rolling));
+    (!cues.is_empty()).then(|| cue::write(cues))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -48,6 +65,15 @@ mod tests {
                     Dialogue: 0,0:00:00.00,0:00:00.50,Default,,,,,,Yes, here\r\n";
         let webvtt = "WEBVTT\n\n00:00:00.000 --> 00:00:00.500\nYes, here\n";
         assert_eq!(extracted_to_webvtt(text).as_deref(), Some(webvtt));
+    }
+
+    #[test]
+    fn only_captions_that_roll_up_lose_their_repeated_rows() {
+        let text = "[Events]\nDialogue: 0,0:00:01.00,0:00:02.00,A,,0,0,0,,GO!\n\
+                    Dialogue: 0,0:00:02.00,0:00:03.00,A,,0,0,0,,GO!\\NNOW\n";
+        let repeats =
+            |rolls_up| captions_to_webvtt(text, |_| rolls_up).map(|it| it.matches("GO!").count());
+        assert_eq!([repeats(true), repeats(false)], [Some(1), Some(2)]);
     }
 
     #[test]

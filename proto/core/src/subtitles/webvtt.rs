@@ -133,6 +133,7 @@ pub(super) fn without_markup(payload: &str) -> String {
     let mut text = pieces.next().unwrap_or_default().to_owned();
     text.extend(pieces.map(|piece| piece.split_once('>').map_or(piece, |(_tag, after)| after)));
 
+    text.retain(|character| !matches!(character, '\u{200e}' | '\u{200f}'));
     if text.contains('&') {
         text = ENTITIES.iter().fold(text, |text, (entity, plain)| text.replace(entity, plain));
     }

@@ -45,6 +45,22 @@ impl<'a> SentKind<'a> {
     }
 }
 
+/// Whether the name is one under which macOS keeps the attributes of a file, or the view of a folder.
+#[must_use]
+pub fn is_finder_name(name: &str) -> bool {
+    name.starts_with("._") || name == ".DS_Store"
+}
+
+/// Whether a file is such metadata of macOS, by its name and its content. Finder first creates it empty.
+#[must_use]
+pub fn is_finder_metadata(name: &str, content: &[u8]) -> bool {
+    const APPLE_DOUBLE: &[u8] = b"\x00\x05\x16\x07";
+    const DS_STORE: &[u8] = b"\0\0\0\x01Bud1";
+
+    let magic = if name == ".DS_Store" { DS_STORE } else { APPLE_DOUBLE };
+    is_finder_name(name) && (content.is_empty() || content.starts_with(magic))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -58,6 +74,13 @@ mod tests {
             ["a.HEIC.part", "._a.MOV", "a.MOV.json", "7f3a.tmp"].map(SentKind::of),
             [SentKind::Photo, SentKind::Unwanted, SentKind::Unwanted, SentKind::Unknown]
         );
+    }
+
+    #[test]
+    fn a_video_under_a_name_of_finder_is_no_metadata() {
+        assert!(is_finder_metadata("._a.mp4", b"\x00\x05\x16\x07\x00\x02"));
+        assert!(!is_finder_metadata("._a.mp4", b"\0\0\0\x18ftyp"));
+        assert!(!is_finder_metadata("a.mp4", b"\x00\x05\x16\x07"));
     }
 
     #[test]

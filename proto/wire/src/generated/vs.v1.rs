@@ -2103,6 +2103,12 @@ pub struct TrackInfo {
     pub sources: ::prost::alloc::vec::Vec<SourceTrack>,
     #[prost(message, optional, tag = "19")]
     pub details: ::core::option::Option<TrackDetails>,
+    /// For 360-degree video, equirectangular or cubemap. Otherwise empty.
+    #[prost(string, tag = "20")]
+    pub projection: ::prost::alloc::string::String,
+    /// For stereo video, top-bottom or side-by-side. Otherwise empty.
+    #[prost(string, tag = "21")]
+    pub stereo: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SourceTrack {
@@ -14093,6 +14099,9 @@ pub struct KnownBackup {
     /// Whether the backup's folder is on one of the library's own disks.
     #[prost(bool, tag = "6")]
     pub is_on_own_disk: bool,
+    /// Whether it may be, because its disk or one of the library is not identified.
+    #[prost(bool, tag = "7")]
+    pub is_disk_unknown: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct NoteBackupResponse {}

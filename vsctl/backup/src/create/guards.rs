@@ -1,8 +1,11 @@
 //! The checks that keep a run of `create` from harming a backup, or from making one in vain.
 
-use std::{collections::BTreeSet, path::Path};
+use std::{cmp::Reverse, collections::BTreeSet, path::Path};
 
-use vs_client::{cli::file_system::failure_domains_of, rpc};
+use vs_client::{
+    cli::file_system::{DiskSharing, FailureDomains},
+    rpc,
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{NodeId, VideoId},
@@ -30,25 +33,31 @@ pub(crate) fn check_not_gone(folder: &Medium, library: &BackupRegistration) -> R
         .hint("mount its disk, or add `--new` to start a new backup there"))
 }
 
-/// Warns of a folder that would be lost together with a disk of the library. Returns whether it would.
-pub async fn warn_if_on_own_disk(folder: &Path, context: &Context) -> Result<bool, Failure> {
-    let domains = failure_domains_of(folder);
-    let is_there = |node: &v1::NodeInfo| {
-        node.report
-            .iter()
-            .flat_map(|report| &report.file_systems)
-            .any(|name| domains.contains(name))
-    };
-    let Some(node) = context.status().await?.nodes.into_iter().find(is_there) else {
-        return Ok(false);
-    };
+/// Warns of a folder that would be lost together with a disk of the library, or might be.
+pub async fn warn_if_on_own_disk(folder: &Path, context: &Context) -> Result<DiskSharing, Failure> {
+    let domains = FailureDomains::of(folder);
+    let nodes = context.status().await?.nodes;
+    let compared = nodes.iter().filter_map(|node| {
+        Some((domains.sharing_with(&node.report.as_ref()?.file_systems), Reverse(NodeId(node.id))))
+    });
+    let Some((sharing, Reverse(node))) = compared.max() else { return Ok(DiskSharing::Separate) };
 
-    context.ui.message(&sanitize(&format!(
-        "! {} is on the same disk as the data of {}, so a disk failure would lose both",
-        folder.display(),
-        NodeId(node.id)
-    )));
-    Ok(true)
+    let folder = folder.display();
+    let warning = match sharing {
+        DiskSharing::Separate => return Ok(sharing),
+        DiskSharing::Unknown => {
+            format!(
+                "! cannot tell if {folder} is on the same disk as the data of {node}; make sure that it is not"
+            )
+        }
+        DiskSharing::Shared => {
+            format!(
+                "! {folder} is on the same disk as the data of {node}, so a disk failure would lose both"
+            )
+        }
+    };
+    context.ui.message(&sanitize(&warning));
+    Ok(sharing)
 }
 
 /// A recovered library may be older than its backup, and would replace newer details by its own.

@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeSet, time::SystemTime};
 
+use vs_client::cli::file_system::DiskSharing;
 use vs_client::{
     rpc,
     s3::versions::{EXPIRE_VERSIONS, KEEPS_VERSIONS},
@@ -156,12 +157,16 @@ impl<'a> Update<'a> {
             salvage::remove_unfinished(&backup);
         }
 
-        let is_on_own_disk = !backup.medium.is_bucket()
-            && guards::warn_if_on_own_disk(&backup.root, context).await?;
+        let sharing = if backup.medium.is_bucket() {
+            DiskSharing::Separate
+        } else {
+            guards::warn_if_on_own_disk(&backup.root, context).await?
+        };
         let mut update = Self::begin(backup, library, has_quorum, options, context)?;
         update.began = began;
         update.unhealed = unhealed;
-        update.known.is_on_own_disk = is_on_own_disk;
+        update.known.is_on_own_disk = sharing == DiskSharing::Shared;
+        update.known.is_disk_unknown = sharing == DiskSharing::Unknown;
         update.copy_library(&videos, report).await.map_err(|failure| match failure.code {
             ErrorCode::NoSpace => failure.hint("free some space, then run the same command again"),
             _ => failure,

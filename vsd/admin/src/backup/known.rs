@@ -24,6 +24,7 @@ pub(crate) async fn list(meta: &Meta, with_edited_videos: bool) -> Result<v1::Ba
         damaged_videos: backup.damaged_videos,
         keeps_versions: backup.keeps_versions,
         is_on_own_disk: backup.is_on_own_disk,
+        is_disk_unknown: backup.is_disk_unknown,
     };
     Ok(v1::BackupList {
         items: notes.backups.into_iter().map(to_wire).collect(),
@@ -75,6 +76,7 @@ pub(crate) async fn note(meta: &Meta, call: &Call, backup: v1::KnownBackup) -> R
         damaged_videos: backup.damaged_videos,
         keeps_versions: backup.keeps_versions,
         is_on_own_disk: backup.is_on_own_disk && upgrade.supports(Feature::BackupDiskNote),
+        is_disk_unknown: backup.is_disk_unknown && upgrade.supports(Feature::UnknownBackupDisks),
     };
     meta.change(&call.repeatable(), Command::BackupNote(known), false).await.map(drop)
 }

@@ -90,7 +90,8 @@ pub(crate) async fn save(
                 next = Some(Cursor::SentNames(Some(record.sender.key_of(&record.name.path))));
 
                 // A restored name comes with a receipt, which would turn the file away.
-                if view.is_wanted_again(&record)? {
+                let is_empty = record.name.file.is_some_and(|file| file.is_empty());
+                if is_empty || view.is_wanted_again(&record)? {
                     continue;
                 }
                 let SentRecord { sender, name } = record;

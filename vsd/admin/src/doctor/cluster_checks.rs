@@ -126,7 +126,7 @@ fn precautions(health: &Health) -> [Check; 3] {
             .check(Subject::Scattered, "no single-copy video spans multiple disks")
             .unknown_if(!health.are_copies_counted(), NOT_COUNTED),
         health.check(Subject::BackupDisk, "the library does not rely on a same-disk backup").unknown_if(
-            has_folder_backup && has_unknown_disk,
+            (has_folder_backup && has_unknown_disk) || health.backups.iter().any(|backup| backup.is_disk_unknown),
             "cannot tell if a backup shares a disk with the library, because not every disk is identified",
         ),
         health.check(
@@ -195,6 +195,11 @@ fn data(health: &Health) -> [Check; 10] {
         .filter(|it| !it.is_empty())
         .unwrap_or("no mirror is degraded");
     let more_room = "add a disk or a node, or empty the trash: `vsctl df`";
+    let may_have_several_disks = health.disk_reports().flatten().any(|disks| {
+        disks.copies.is_none()
+            && disks.dirs.len() > 1
+            && disks.dirs.iter().any(|dir| dir.is_disk_unknown)
+    });
 
     [
         chunks,
@@ -213,7 +218,13 @@ fn data(health: &Health) -> [Check; 10] {
             health.disk_reports().any(|disks| disks.is_none()),
             "not every node has reported its disks",
         ),
-        health.check(Subject::Mirror, mirror).unknown_if(!health.are_copies_counted(), NOT_COUNTED),
+        health
+            .check(Subject::Mirror, mirror)
+            .unknown_if(!health.are_copies_counted(), NOT_COUNTED)
+            .unknown_if(
+                may_have_several_disks,
+                "cannot tell if a mirror is possible, because not every disk is identified",
+            ),
         health.check(Subject::Metadata, "no replica mismatches or journal errors detected"),
         health.check(Subject::Encryption, "either on or off on all nodes"),
         Check::new("disk-days", left)

@@ -4,7 +4,6 @@ use std::{
     fs,
     io::Write,
     path::{Path, PathBuf},
-    process::Command,
     time::{Duration, Instant},
 };
 
@@ -13,11 +12,11 @@ use vs_client::cli::block_device::{Mount, disks_of};
 use vs_core::unit::{duration_in_words, human_bytes};
 use vsd_base::config::Config;
 
-use super::check::{Check, list_or};
+use super::{
+    check::{Check, list_or},
+    smart::smart,
+};
 
-const MEMORY_FILE_SYSTEMS: [&str; 2] = ["tmpfs", "ramfs"];
-const NETWORK_FILE_SYSTEMS: [&str; 8] =
-    ["nfs", "nfs4", "cifs", "smb3", "9p", "ceph", "fuse.sshfs", "fuse.glusterfs"];
 const INODES_MIN: u64 = 1_000;
 const SYNC_SAMPLES: usize = 5;
 /// How many syncs have to fit into an election timeout. A vote takes a sync on both sides, and has
@@ -30,25 +29,18 @@ pub(crate) fn run(config: &Config) -> Vec<Check> {
     let dirs: Vec<_> =
         std::iter::once(root).chain(&config.storage.dirs).filter(|dir| dir.is_dir()).collect();
 
-    let kinds: Vec<_> = dirs
-        .iter()
-        .map(|dir| (dir, Mount::of(dir).map(|mount| mount.kind).unwrap_or_default()))
-        .collect();
-    let on = |wanted: &[&str]| -> Vec<_> {
-        kinds
-            .iter()
-            .filter(|(_, kind)| wanted.contains(&kind.as_str()))
-            .map(|(dir, kind)| format!("{} is on {kind}", dir.display()))
-            .collect()
-    };
-    let in_memory = on(&MEMORY_FILE_SYSTEMS);
-    let remote = on(&NETWORK_FILE_SYSTEMS);
-
-    let of_unknown_kind: Vec<_> = kinds
-        .iter()
-        .filter(|(_, kind)| kind.is_empty())
-        .map(|(dir, _)| dir.display().to_string())
-        .collect();
+    let mut in_memory = Vec::new();
+    let mut remote = Vec::new();
+    let mut of_unknown_kind = Vec::new();
+    for dir in &dirs {
+        let place = |mount: &Mount| format!("{} is on {}", dir.display(), mount.kind);
+        match Mount::of(dir) {
+            Some(mount) if mount.is_in_memory() => in_memory.push(place(&mount)),
+            Some(mount) if mount.is_on_network() => remote.push(place(&mount)),
+            Some(_) => {}
+            None => of_unknown_kind.push(dir.display().to_string()),
+        }
+    }
     let has_unknown_kind = !of_unknown_kind.is_empty();
     let unknown_kind = format!("cannot tell the file system of {}", of_unknown_kind.join(" and "));
     let has_unknown_space = dirs.iter().any(|dir| statvfs(dir.as_path()).is_err());
@@ -157,43 +149,4 @@ fn time_sync(dir: &Path) -> std::io::Result<Duration> {
     }
     times.sort_unstable();
     Ok(times[SYNC_SAMPLES / 2])
-}
-
-/// Asks `smartctl` about each disk. It gives no verdict for one that sleeps.
-fn smart(dirs: &[&PathBuf]) -> Check {
-    let mut devices: Vec<_> = dirs
-        .iter()
-        .flat_map(|dir| disks_of(dir))
-        .map(|disk| Path::new("/dev").join(disk))
-        .collect();
-    devices.sort();
-    devices.dedup();
-
-    let has_passed = |device: &PathBuf| {
-        let output = Command::new("timeout")
-            .args(["5", "smartctl", "--nocheck=standby", "--health", "--json"])
-            .arg(device)
-            .output()
-            .ok()?;
-        serde_json::from_slice::<serde_json::Value>(&output.stdout).ok()?["smart_status"]["passed"]
-            .as_bool()
-    };
-
-    let known: Vec<_> =
-        devices.iter().filter_map(|device| Some((device, has_passed(device)?))).collect();
-    let lines: Vec<_> = known
-        .iter()
-        .map(|(device, passed)| {
-            format!("{} {}", device.display(), if *passed { "passed" } else { "is failing" })
-        })
-        .collect();
-    let is_complete = !devices.is_empty() && known.len() == devices.len();
-    let unchecked =
-        "cannot read the SMART data of every disk; use smartd to monitor them".to_owned();
-
-    Check::new("disk-smart", lines.join("; "))
-    .fail_if(
-        known.iter().any(|(_, passed)| !passed),
-        "move its videos to other disks with storage.drain_dirs, or to other nodes with `vsctl node drain NODE`",
-    ).unknown_if(!is_complete, [lines, vec![unchecked]].concat().join("; "))
 }

@@ -16,3 +16,4 @@ mod search_checks;
 mod secret_files;
 mod sign_on_check;
 mod sink_check;
+mod smart;

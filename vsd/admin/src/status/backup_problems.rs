@@ -54,8 +54,9 @@ pub(super) fn find(
     }
 
     // A further copy on the library's disk does no harm, while one elsewhere is current.
-    let is_safe =
-        |backup: &&KnownBackup| !backup.is_on_own_disk && backup.run_ms >= Some(deadline_ms);
+    let is_safe = |backup: &&KnownBackup| {
+        !backup.is_on_own_disk && !backup.is_disk_unknown && backup.run_ms >= Some(deadline_ms)
+    };
     if let Some(backup) =
         in_use.last().filter(|last| last.is_on_own_disk && !in_use.iter().any(is_safe))
     {

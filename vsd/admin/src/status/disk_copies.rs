@@ -92,10 +92,18 @@ fn lone_storage_node(nodes: &[v1::NodeInfo]) -> Option<&v1::NodeInfo> {
 /// Returns the most videos that depend on one disk alone, unless none does.
 fn costliest_disk_videos(disks: &v1::DisksReport) -> Option<u64> {
     let mut by_disk = BTreeMap::<u64, u64>::new();
+    let mut on_unknown_disks = 0;
     for dir in &disks.dirs {
-        *by_disk.entry(dir.failure_domain).or_default() += dir.sole_videos();
+        if dir.is_disk_unknown {
+            on_unknown_disks += dir.sole_videos();
+        } else {
+            *by_disk.entry(dir.failure_domain).or_default() += dir.sole_videos();
+        }
     }
-    by_disk.into_values().max().filter(|videos| *videos > 0)
+
+    // A disk that is not identified may be any of the others.
+    let videos = by_disk.into_values().max().unwrap_or(0) + on_unknown_disks;
+    (videos > 0).then_some(videos)
 }
 
 /// Counts the working disks that hold the metadata journal.
@@ -161,7 +169,8 @@ fn of_mirror(node: NodeId, disks: &v1::DisksReport) -> Option<Problem> {
 
 fn suggest_mirror(node: &v1::NodeInfo, disks: &v1::DisksReport) -> Option<Problem> {
     let capacities = working_disks(disks);
-    if capacities.len() < 2 {
+    // Directories whose disks are not identified may all be on one.
+    if capacities.len() < 2 || disks.dirs.iter().any(|dir| dir.is_disk_unknown) {
         return None;
     }
 

@@ -1,10 +1,15 @@
-//! WebDAV (RFC 4918, class 1) at `/dav/`, for media centres, file managers, rclone and phones.
+//! WebDAV (RFC 4918) at `/dav/`, for media centres, file managers, rclone and phones.
 //!
 //! Like playing, reading goes by this node's state if there is no quorum.
 
+mod finder_files;
+mod locks;
 mod multistatus;
+mod paths;
+mod properties;
 mod tree;
 mod write;
+mod xml;
 
 use axum::{
     body::Body,
@@ -13,29 +18,32 @@ use axum::{
     response::{Html, IntoResponse, Response},
 };
 use maud::{DOCTYPE, html};
-use vs_library::folder::FolderPath;
+use vs_library::{files::sent::is_finder_name, folder::FolderPath};
 use vsd_base::{
     call::Call,
     http::{
         problem::{Problem, Reply, invalid, not_found},
         request::header_text,
-        response::typed,
     },
 };
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
-use vsd_library::videos::files::{Directory, LibraryFile};
+use vsd_library::{
+    inbox::names::Inbox,
+    videos::files::{Directory, LibraryFile},
+};
 
 use crate::{
     original::send_file,
     state::{Gateway, Shared},
 };
-use multistatus::{MultiStatus, file_url, folder_url, http_date};
-use tree::{ROOT, Resource, Tree, missing, path_of};
+use multistatus::{MultiStatus, http_date};
+use paths::{ROOT, folder_url, missing, path_of, url_in};
+use tree::{Resource, Tree};
 
 /// The paths for the router. OpenAPI has no `PROPFIND`, so these are not among the other routes.
 pub(crate) const PATHS: [&str; 3] = ["/dav", "/dav/", "/dav/{*path}"];
-const METHODS: &str = "OPTIONS, PROPFIND, GET, HEAD, PUT, MKCOL, MOVE, DELETE";
-const XML: &str = "application/xml; charset=utf-8";
+const METHODS: &str =
+    "OPTIONS, PROPFIND, GET, HEAD, PUT, MKCOL, MOVE, DELETE, PROPPATCH, LOCK, UNLOCK";
 const NO_INFINITE_DEPTH: &str = r#"<D:error xmlns:D="DAV:"><D:propfind-finite-depth/></D:error>"#;
 
 /// Whether a request with this path is for WebDAV.
@@ -59,7 +67,10 @@ pub(crate) async fn answer(
     headers: HeaderMap,
     body: Body,
 ) -> Reply {
-    let allowed = [("allow", METHODS), ("dav", "1")];
+    // Without class 2, Finder mounts the library read-only.
+    let may_write = Inbox::of(&gateway.node.uploader, &call).is_ok();
+    let classes = if may_write { "1, 2" } else { "1" };
+    let allowed = [("allow", METHODS), ("dav", classes), ("ms-author-via", "DAV")];
     if method == Method::OPTIONS {
         return Ok(allowed.into_response());
     }
@@ -67,16 +78,33 @@ pub(crate) async fn answer(
     let tree = Tree::open(&gateway, &call).await?;
     let path = path_of(&uri)?;
     let found = tree.find(&path).await?;
+    if let (Ok(inbox), None) = (&tree.inbox, &found)
+        && is_finder_name(path.name())
+    {
+        return finder_files::answer(&gateway.finder_files, inbox, &method, &path, &headers, body)
+            .await;
+    }
+    if matches!(method.as_str(), "PUT" | "MOVE" | "DELETE" | "PROPPATCH" | "LOCK") {
+        write::check_match(found.as_ref(), &headers)?;
+    }
+
+    let is_file = matches!(found, Some(Resource::File(..)));
     match (method.as_str(), found) {
         ("PUT", found @ (None | Some(Resource::File(..)))) => {
-            write::put(tree, path, found.is_some(), &headers, body).await
+            write::put(tree, path, found.as_ref(), &headers, body).await
         }
+        ("LOCK", found) => write::lock(tree, &path, found.is_some(), &headers, body).await,
+        ("UNLOCK", _) => locks::unlock(&headers),
+        ("PROPPATCH", Some(_)) => properties::patch(&tree.inbox?, &path, is_file, body).await,
         ("MKCOL", None) => write::make_folder(tree, &path).await,
-        ("PROPFIND" | "GET" | "HEAD" | "MOVE" | "DELETE", None) => Err(missing().into()),
+        ("PROPFIND" | "GET" | "HEAD" | "MOVE" | "DELETE" | "PROPPATCH", None) => {
+            Err(missing().into())
+        }
         ("PROPFIND", Some(resource)) => list(&tree, resource, &headers).await,
         ("GET" | "HEAD", Some(Resource::Folder { asked, stored })) => {
             Ok(index_page(&stored, tree.list(&asked, &stored, None).await?))
         }
+        ("GET" | "HEAD", Some(Resource::File(_, file))) if file.bytes == 0 => Ok(headers_of(&file)),
         ("GET", Some(Resource::File(_, file))) => {
             download(&gateway, &call, &file, &method, &headers).await
         }
@@ -89,7 +117,7 @@ pub(crate) async fn answer(
                 response => response,
             }
         }
-        ("MOVE", Some(_)) => write::rename(tree, &path, &headers).await,
+        ("MOVE", Some(moved)) => write::rename(tree, &path, &moved, &headers).await,
         ("DELETE", Some(_)) => write::forget(tree, &path).await,
         _ => Ok((
             allowed,
@@ -116,22 +144,25 @@ async fn list(tree: &Tree<'_>, resource: Resource, headers: &HeaderMap) -> Reply
     let lists_contents = match header_text(headers, "depth") {
         Some("0") => false,
         Some("1") | None => true,
-        Some(_) => return Ok(typed(XML, (StatusCode::FORBIDDEN, NO_INFINITE_DEPTH))),
+        Some(_) => return Ok(xml::response(StatusCode::FORBIDDEN, NO_INFINITE_DEPTH)),
     };
 
-    let mut answer = MultiStatus::new(tree.gateway.node.admin.started_ms);
+    let mut answer = MultiStatus::new(tree.gateway.node.admin.started_ms, tree.inbox.is_ok());
     match resource {
-        Resource::File(folder, file) => answer.add_file(&folder, &file),
+        Resource::File(folder, file) => answer.add_file(&folder, &file.name, (&file).into()),
         Resource::Folder { asked: path, stored } => {
             answer.add_folder(&path);
             if lists_contents {
                 let contents = tree.list(&path, &stored, None).await?;
                 contents.folders.iter().for_each(|name| answer.add_folder(&path.join(name)));
-                contents.files.iter().for_each(|file| answer.add_file(&path, file));
+                contents
+                    .files
+                    .iter()
+                    .for_each(|file| answer.add_file(&path, &file.name, file.into()));
             }
         }
     }
-    Ok(typed(XML, (StatusCode::MULTI_STATUS, answer.into_xml())))
+    Ok(answer.into_response())
 }
 
 /// A plain list of links, for browsers and for players that read such pages.
@@ -141,7 +172,7 @@ fn index_page(path: &FolderPath, Directory { folders, files }: Directory) -> Res
         title { (path) }
         ul {
             @for name in &folders { li { a href=(folder_url(&path.join(name))) { (name) "/" } } }
-            @for file in &files { li { a href=(file_url(path, file)) { (file.name) } } }
+            @for file in &files { li { a href=(url_in(path, &file.name)) { (file.name) } } }
         }
     };
     Html(page.0).into_response()

@@ -1,27 +1,46 @@
-//! The XML that answers `PROPFIND`, and the URLs and dates in it.
+//! The XML that answers `PROPFIND` and `PROPPATCH`, and the dates in it.
 
+use axum::{
+    http::StatusCode,
+    response::{IntoResponse, Response},
+};
 use jiff::{Timestamp, fmt::rfc2822::DateTimePrinter};
 use maud::{Markup, html};
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use vs_core::text::sanitize;
+use vs_core::{hash::Hash, text::sanitize};
 use vs_library::folder::FolderPath;
 use vsd_library::videos::files::LibraryFile;
 
-const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
+use super::{
+    paths::{folder_url, url_in},
+    xml,
+};
 
 /// The properties of some files and folders. `maud` escapes text as XML needs it.
 #[derive(Debug)]
 pub(super) struct MultiStatus {
-    xml: String,
+    responses: String,
     /// The date that is given for folders. They have none, but some clients leave out what has
     /// none.
     folder_date: String,
+    offers_locks: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct FileProperties {
+    pub(super) bytes: u64,
+    pub(super) sha256: Hash,
+    pub(super) modified_ms: u64,
+}
+
+impl From<&LibraryFile> for FileProperties {
+    fn from(file: &LibraryFile) -> Self {
+        Self { bytes: file.bytes, sha256: file.sha256, modified_ms: file.modified_ms }
+    }
 }
 
 impl MultiStatus {
-    pub(super) fn new(folder_date_ms: u64) -> Self {
-        let xml = r#"<?xml version="1.0" encoding="utf-8"?><D:multistatus xmlns:D="DAV:">"#;
-        Self { xml: xml.to_owned(), folder_date: http_date(folder_date_ms) }
+    pub(super) fn new(folder_date_ms: u64, offers_locks: bool) -> Self {
+        Self { responses: String::new(), folder_date: http_date(folder_date_ms), offers_locks }
     }
 
     pub(super) fn add_folder(&mut self, path: &FolderPath) {
@@ -32,43 +51,51 @@ impl MultiStatus {
         self.add(&folder_url(path), path.name(), &properties);
     }
 
-    pub(super) fn add_file(&mut self, folder: &FolderPath, file: &LibraryFile) {
+    pub(super) fn add_file(&mut self, folder: &FolderPath, name: &str, file: FileProperties) {
         let properties = html! {
             D:resourcetype {}
             D:getlastmodified { (http_date(file.modified_ms)) }
             D:getcontentlength { (file.bytes) }
             D:getetag { "\"" (file.sha256) "\"" }
         };
-        self.add(&file_url(folder, file), &file.name, &properties);
+        self.add(&url_in(folder, name), name, &properties);
     }
 
     fn add(&mut self, url: &str, name: &str, properties: &Markup) {
         // XML has no way to write control characters, nor these two.
         let name = sanitize(name).replace(['\u{fffe}', '\u{ffff}'], "_");
+        let all = html! {
+            D:displayname { (name) }
+            (properties)
+            @if self.offers_locks {
+                D:supportedlock { D:lockentry { D:lockscope { D:exclusive {} } D:locktype { D:write {} } } }
+            }
+        };
+        self.add_statuses(url, &[(all, StatusCode::OK)]);
+    }
+
+    /// Adds a resource, with a status for each group of its properties.
+    pub(super) fn add_statuses(&mut self, url: &str, groups: &[(Markup, StatusCode)]) {
         let response = html! {
             D:response {
                 D:href { (url) }
-                D:propstat {
-                    D:prop { D:displayname { (name) } (properties) }
-                    D:status { "HTTP/1.1 200 OK" }
+                @for (properties, status) in groups {
+                    D:propstat {
+                        D:prop { (properties) }
+                        D:status { "HTTP/1.1 " (status) }
+                    }
                 }
             }
         };
-        self.xml += &response.0;
-    }
-
-    pub(super) fn into_xml(self) -> String {
-        self.xml + "</D:multistatus>\n"
+        self.responses += &response.0;
     }
 }
 
-pub(super) fn folder_url(path: &FolderPath) -> String {
-    let names = path.names().map(|name| format!("{}/", utf8_percent_encode(name, ENCODED)));
-    format!("/dav/{}", names.collect::<String>())
-}
-
-pub(super) fn file_url(folder: &FolderPath, file: &LibraryFile) -> String {
-    format!("{}{}", folder_url(folder), utf8_percent_encode(&file.name, ENCODED))
+impl IntoResponse for MultiStatus {
+    fn into_response(self) -> Response {
+        let root = format!(r#"<D:multistatus xmlns:D="DAV:">{}</D:multistatus>"#, self.responses);
+        xml::response(StatusCode::MULTI_STATUS, &root)
+    }
 }
 
 /// Formats a wall time as a date of HTTP. A time that no calendar has is given as 1970.

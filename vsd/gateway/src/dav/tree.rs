@@ -1,19 +1,16 @@
 //! What a caller finds below `/dav/`: the library if it may read that, and the names that it has sent.
 
-use axum::http::Uri;
-use percent_encoding::percent_decode_str;
 use vs_core::error::Failure;
 use vs_library::folder::FolderPath;
-use vsd_base::{call::Call, http::problem::not_found};
+use vsd_base::call::Call;
 use vsd_core_state::meta::table::Scope;
 use vsd_library::{
     inbox::names::Inbox,
     videos::files::{Directory, LibraryFile},
 };
 
+use super::paths::missing;
 use crate::state::Gateway;
-
-pub(super) const ROOT: &str = "/dav";
 
 /// What a path names. macOS decomposes the accents in a path, and answers spell it as it was asked.
 pub(super) enum Resource {
@@ -35,24 +32,6 @@ pub(super) struct Tree<'a> {
     pub(super) call: &'a Call,
     /// The error says why the caller may not write.
     pub(super) inbox: Result<Inbox, Failure>,
-}
-
-pub(super) fn missing() -> Failure {
-    not_found("such file or folder")
-}
-
-pub(super) fn path_of(uri: &Uri) -> Result<FolderPath, Failure> {
-    let encoded = uri
-        .path()
-        .strip_prefix(ROOT)
-        .filter(|rest| rest.is_empty() || rest.starts_with('/'))
-        .ok_or_else(missing)?;
-    let decoded = percent_decode_str(encoded).decode_utf8().map_err(|_| missing())?;
-    if decoded.split('/').any(|name| name == "..") {
-        Err(missing())
-    } else {
-        Ok(FolderPath::of_tag(&decoded))
-    }
 }
 
 impl<'a> Tree<'a> {

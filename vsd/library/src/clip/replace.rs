@@ -9,7 +9,7 @@ use vs_core::{
     id::VideoId,
     limit::TITLE_CHARS_MAX,
     manifest::{Track, TrackKind},
-    media::{details::TrackFlag, kept_range::KeptRange},
+    media::{captions::is_captions, details::TrackFlag, kept_range::KeptRange},
     text::counted,
 };
 use vs_library::{file_names::portable_name, marks::kept_marks, naming::VideoFacts};
@@ -320,14 +320,16 @@ fn check_has_content(view: &View<'_>, video: &VideoRecord) -> Result<(), Failure
     Ok(())
 }
 
-/// A transcript and the subtitles in a file say what that file says, which may be what was corrected.
+/// A transcript, closed captions and the subtitles in a file say what that file says, which may be what was corrected.
 fn is_carried_over(track: &Track, new: &AssetRecord) -> bool {
     match track.kind {
         TrackKind::Poster => new.track(&track.name).is_none(),
+        _ if is_captions(track) => false,
         _ => track.may_be_added() && !track.has_flag(TrackFlag::Generated) && !has_subtitles(new),
     }
 }
 
+/// Closed captions do not count, since their track comes at any time after the upload.
 fn has_subtitles(asset: &AssetRecord) -> bool {
-    asset.tracks.iter().any(|track| track.kind == TrackKind::Subtitle)
+    asset.tracks.iter().any(|track| track.kind == TrackKind::Subtitle && !is_captions(track))
 }

@@ -83,9 +83,10 @@ async fn work(tools: WorkerTools, whisper: Whisper) {
     let host = &*tools.host;
     let warn = |job, failure: &Failure| tracing::warn!(%job, %failure, "cannot make a track");
     let encode = |lane| Box::pin(keep_encoding(lane, host, &*tools.ffmpeg, &tools, &whisper, warn));
-    futures::future::join4(
+    futures::future::join5(
         Box::pin(keep_planning(host, Planned::Renditions)),
         Box::pin(keep_planning(host, Planned::Probes)),
+        Box::pin(keep_planning(host, Planned::Captions)),
         encode(Lane::Media),
         encode(Lane::Transcripts),
     )

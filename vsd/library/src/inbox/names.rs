@@ -72,6 +72,12 @@ impl Inbox {
         Ok(Self { uploader: uploader.clone(), call, sender, base, refuses_audio })
     }
 
+    /// Whose list of names this is.
+    #[must_use]
+    pub fn sender(&self) -> &Sender {
+        &self.sender
+    }
+
     /// Looks a path up in this node's state.
     pub fn find(&self, path: &FolderPath) -> Result<Option<SentName>, Failure> {
         let name = self.uploader.meta().local().view().sent_name(&self.sender, path)?;
@@ -94,7 +100,9 @@ impl Inbox {
         let state = self.uploader.meta().local();
         let mut shown = Vec::new();
         for name in names {
-            if name.file.map_or(Ok(true), |file| is_kept(&state.view(), file))? {
+            if name.file.map_or(Ok(true), |file| {
+                Ok::<_, Failure>(file.is_empty() || is_kept(&state.view(), file)?)
+            })? {
                 shown.push(name);
             }
         }
@@ -121,6 +129,33 @@ impl Inbox {
 
         let video = self.final_name(file, to)?;
         self.commit(SentChange::Move { from: from.clone(), to: to.clone(), video }).await
+    }
+
+    /// Gives an empty folder another path. File managers create a folder before they ask for its name.
+    #[boxed]
+    pub async fn rename_folder(&self, from: &FolderPath, to: &FolderPath) -> Result<(), Failure> {
+        if self.find(from)?.is_none() || !self.list(from)?.is_empty() || from.contains(to) {
+            let what = "WebDAV can only rename an empty folder that this client created";
+            return Err(Failure::new(ErrorCode::Denied, what));
+        }
+        self.make_folder(to).await?;
+        self.forget(from).await
+    }
+
+    /// Sets the time that a sent file is listed with. An empty file passes it on to its video.
+    #[boxed]
+    pub async fn set_modified(&self, path: &FolderPath, modified_ms: u64) -> Result<(), Failure> {
+        let file = self.find(path)?.and_then(|name| name.file).ok_or_else(|| {
+            Failure::new(
+                ErrorCode::Denied,
+                "WebDAV can only change files that this client uploaded",
+            )
+        })?;
+        if file.modified_ms == modified_ms {
+            return Ok(());
+        }
+        let file = Some(SentFile { modified_ms, ..file });
+        self.commit(SentChange::Put { path: path.clone(), file }).await
     }
 
     /// Takes a file or an empty folder off the list. Its video stays.

@@ -10,6 +10,7 @@ use futures::{
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     hash::{Hash, Hasher},
     id::{UploadId, VideoId},
 };
@@ -48,20 +49,26 @@ const STORE_TIMEOUT: Duration = Duration::from_secs(3_600);
 type Body = BoxStream<'static, Result<Bytes, Failure>>;
 
 impl Inbox {
-    /// Stores a file and lists it. Returns `None` for an empty one, which leaves nothing behind.
+    /// Stores a file and lists it. An empty one is only listed, and is refused if its path has content already.
     #[boxed]
     pub async fn receive(
         self,
         path: FolderPath,
         length: Option<u64>,
         modified_ms: Option<u64>,
+        path_has_content: bool,
         mut body: Body,
-    ) -> Result<Option<SentFile>, Failure> {
+    ) -> Result<SentFile, Failure> {
         // This goes on if the client leaves: a broken upload has to be cancelled, and a whole one listed.
         let receiving = async move {
-            let received = self.store(path.clone(), length, modified_ms, &mut body).await;
+            let empty = self.find(&path)?.and_then(|name| name.file).filter(SentFile::is_empty);
+            let modified_ms = modified_ms.or(empty.and_then(given_time));
+
+            let received =
+                self.store(path.clone(), length, modified_ms, path_has_content, &mut body).await;
             if let Err(failure) = &received {
                 self.report_refusal(&path, failure).await;
+                self.forget_if_empty(&path).await;
             }
 
             let mut drained = 0;
@@ -83,8 +90,9 @@ impl Inbox {
         path: FolderPath,
         length: Option<u64>,
         modified_ms: Option<u64>,
+        path_has_content: bool,
         body: &mut Body,
-    ) -> Result<Option<SentFile>, Failure> {
+    ) -> Result<SentFile, Failure> {
         self.check_new(&path)?;
         let mut head = Vec::new();
         while head.len() < HEAD_BYTES
@@ -100,8 +108,12 @@ impl Inbox {
             )
             .hint("set the app to send only videos"));
         }
+        if head.is_empty() && length.is_some_and(|bytes| bytes > 0) {
+            return Err(Failure::new(ErrorCode::Invalid, "the content of the file did not arrive")
+                .hint("check that no proxy drops the body of a chunked request"));
+        }
         if head.is_empty() {
-            return Ok(None);
+            return self.list_empty(path, modified_ms, path_has_content).await;
         }
 
         let folder = self.library_folder(&path.parent())?;
@@ -130,7 +142,38 @@ impl Inbox {
             }
         };
         self.commit(SentChange::Put { path, file: Some(file) }).await?;
-        Ok(Some(file))
+        Ok(file)
+    }
+
+    async fn list_empty(
+        &self,
+        path: FolderPath,
+        modified_ms: Option<u64>,
+        path_has_content: bool,
+    ) -> Result<SentFile, Failure> {
+        if path_has_content {
+            return Err(Failure::new(ErrorCode::Conflict, "cannot empty a file over WebDAV")
+                .hint("send the new file under another name"));
+        }
+        self.library_folder(&path.parent())?;
+
+        let sent_ms = wall_ms();
+        let file = SentFile::empty(modified_ms.unwrap_or(sent_ms), sent_ms);
+        let can_be_listed =
+            self.uploader.meta().local().view().upgrade()?.supports(Feature::EmptyFiles);
+        if can_be_listed {
+            self.commit(SentChange::Put { path, file: Some(file) }).await?;
+        }
+        Ok(file)
+    }
+
+    /// A file whose content was refused must not look as if it had arrived.
+    async fn forget_if_empty(&self, path: &FolderPath) {
+        let file = self.find(path).ok().flatten().and_then(|name| name.file);
+        if file.is_some_and(|file| file.is_empty()) {
+            // If that fails too, it stays listed with its true size.
+            let _ = self.forget(path).await;
+        }
     }
 
     /// Sends the body into a session that `request` has begun, and waits until it is stored.
@@ -236,6 +279,11 @@ impl Inbox {
             .await
             .map(drop)
     }
+}
+
+/// The modification time of a file, if its client has given it one.
+fn given_time(file: SentFile) -> Option<u64> {
+    (file.modified_ms != file.sent_ms).then_some(file.modified_ms)
 }
 
 fn removed(reason: &str) -> Failure {

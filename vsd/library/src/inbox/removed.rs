@@ -146,13 +146,14 @@ pub fn removed_paths(
     Ok(removed)
 }
 
-/// Returns all files on a sender's list.
+/// Returns all files on a sender's list that have content.
 fn sent_files(view: &View<'_>, sender: &Sender) -> Result<Vec<(FolderPath, SentFile)>, Failure> {
     let mut files = Vec::new();
     let mut folders = vec![FolderPath::default()];
     while let Some(folder) = folders.pop() {
         for name in view.sent_names_in(sender, &folder)? {
             match name.file {
+                Some(file) if file.is_empty() => {}
                 Some(file) => files.push((name.path, file)),
                 None => folders.push(name.path),
             }

@@ -82,7 +82,8 @@ impl Directory {
 
 impl Library {
     /// Lists a folder by this node's state. With `only`, it lists just what has that name, in
-    /// any Unicode form. `sent` are the names that the caller has sent there, which take precedence.
+    /// any Unicode form. `sent` are the names that the caller has sent there, which take precedence
+    /// unless they are empty files.
     #[boxed]
     pub async fn directory(
         &self,
@@ -101,7 +102,8 @@ impl Library {
         let mut directory = Directory { folders, files: Vec::new() };
         let mut taken: HashSet<_> = directory.folders.iter().cloned().collect();
         let folded = only.map(fold);
-        let sent = Directory::of_sent(sent);
+        let mut sent = Directory::of_sent(sent);
+        let empty_files = Vec::from_iter(sent.files.extract_if(.., |file| file.bytes == 0));
         taken.extend(sent.files.iter().map(|file| file.name.clone()));
         let sent_names: HashMap<_, _> =
             sent.files.iter().map(|file| (file.name.as_str(), file.sha256)).collect();
@@ -122,6 +124,9 @@ impl Library {
 
         directory.files.retain(|file| !sent_names.contains_key(file.name.as_str()));
         directory.files.extend(sent.files);
+        directory
+            .files
+            .extend(empty_files.into_iter().filter(|file| taken.insert(file.name.clone())));
         directory.folders.extend(sent.folders.into_iter().filter(|name| !taken.contains(name)));
 
         if let Some(name) = only {

@@ -18,7 +18,7 @@ pub struct DirPlace {
     pub disk: DiskId,
     /// The names of its devices, joined by `+`.
     pub disk_name: String,
-    /// Whether the disk was detected or named. Otherwise each file system counts as one.
+    /// Whether the disk was detected or named. Otherwise each file system or pool counts as one for placing chunks.
     pub is_identified: bool,
     pub is_draining: bool,
 }
@@ -58,13 +58,14 @@ impl Topology {
             );
 
             // The name of a pool does not tell whether it shares a disk with another directory.
-            let is_pool =
-                named.is_none() && Mount::of(dir).is_some_and(|mount| mount.kind == "zfs");
+            let is_pool = named.is_none() && Mount::of(dir).is_some_and(|mount| mount.is_zfs());
             if (names.is_empty() || is_pool) && storage.copies() == Copies::Two && dirs.len() > 1 {
                 return Err(unknown_disk(dir));
             }
-            if names.is_empty() {
+            if names.is_empty() || is_pool {
                 unidentified.push(dir);
+            }
+            if names.is_empty() {
                 names.insert(format!(
                     "fs{}",
                     fs::metadata(dir).map_or(0, |metadata| metadata.dev())

@@ -67,6 +67,7 @@ impl Purpose {
 pub enum BackgroundWork {
     PlanRenditions,
     PlanProbes,
+    PlanCaptions,
     PlanTranscripts,
     Encode,
     Index,
@@ -83,6 +84,7 @@ impl BackgroundWork {
         match self {
             Self::PlanRenditions => "plan renditions",
             Self::PlanProbes => "look for videos to probe again",
+            Self::PlanCaptions => "look for videos with closed captions",
             Self::PlanTranscripts => "look for videos without subtitles",
             Self::Encode => "start a rendition",
             Self::Index => "look for videos to index",

@@ -64,7 +64,7 @@ impl Video {
         let (audio, audio_bytes) =
             stream_of(TrackKind::Audio, &mp4::init(None, Some(&AudioFormat::Opus)), audio);
         Self {
-            presentation: Presentation { streams: vec![video, audio], subtitles: Vec::new() },
+            presentation: Presentation { streams: vec![video, audio], ..Presentation::default() },
             fragments: [video_bytes, audio_bytes],
         }
     }

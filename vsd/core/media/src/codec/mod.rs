@@ -3,6 +3,8 @@
 pub mod audio;
 pub mod bits;
 pub mod camera;
+pub mod captions;
+pub mod colour_matrix;
 pub mod dated_frames;
 pub mod nal;
 pub mod picture_size;

@@ -66,3 +66,9 @@ pub fn with_start_codes(frame: &[u8]) -> Bytes {
     }
     converted.into()
 }
+
+/// Takes out the byte 3 that follows two zeros, which keeps start codes out of a unit.
+pub(crate) fn unescaped(unit: &[u8]) -> Vec<u8> {
+    let is_kept = |at: &usize| !unit[..=*at].ends_with(&[0, 0, 3]);
+    (0..unit.len()).filter(is_kept).map(|at| unit[at]).collect()
+}

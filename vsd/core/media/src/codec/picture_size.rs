@@ -1,6 +1,6 @@
 //! Reads width and height from the sequence header of each codec. The comments name the fields that are skipped.
 
-use super::bits::Bits;
+use super::{bits::Bits, nal::unescaped};
 
 /// The H.264 profiles that imply 8 bits and 4:2:0, so that their SPS omits those fields.
 const H264_PLAIN_PROFILES: [u32; 3] = [66, 77, 88];
@@ -14,10 +14,19 @@ pub(crate) struct H264Picture {
     pub(crate) is_interlaced: bool,
 }
 
+pub(super) struct HevcPicture {
+    size: (u32, u32),
+    /// The temporal layers above the first.
+    pub(super) sublayers: u32,
+}
+
 /// ITU-T H.264, 7.3.2.1.1.
 pub(crate) fn of_h264(sps: &[u8]) -> Option<H264Picture> {
-    let payload = unescaped(sps.get(1..)?);
-    let bits = &mut Bits::new(&payload);
+    read_h264(&mut Bits::new(&unescaped(sps.get(1..)?)))
+}
+
+/// Reads the payload of an SPS until its margins.
+pub(super) fn read_h264(bits: &mut Bits<'_>) -> Option<H264Picture> {
     let profile = bits.number(8)?;
     bits.skip(16); // constraints, level
     bits.golomb()?; // id
@@ -84,11 +93,14 @@ fn skip_scaling_lists(bits: &mut Bits<'_>, lists: u32) -> Option<()> {
 
 /// ITU-T H.265, 7.3.2.2.1.
 pub(crate) fn of_hevc(sps: &[u8]) -> Option<(u32, u32)> {
+    Some(read_hevc(&mut Bits::new(&unescaped(sps.get(2..)?)))?.size)
+}
+
+/// Reads the payload of an SPS until its margins.
+pub(super) fn read_hevc(bits: &mut Bits<'_>) -> Option<HevcPicture> {
     const PROFILE_BITS: u32 = 88;
     const LEVEL_BITS: u32 = 8;
 
-    let payload = unescaped(sps.get(2..)?);
-    let bits = &mut Bits::new(&payload);
     bits.skip(4); // id of the VPS
     let sublayers = bits.number(3)?;
     bits.skip(1 + PROFILE_BITS + LEVEL_BITS);
@@ -105,7 +117,7 @@ pub(crate) fn of_hevc(sps: &[u8]) -> Option<(u32, u32)> {
     bits.golomb()?; // id
     let chroma = read_chroma(bits)?;
     let coded = (bits.golomb()?, bits.golomb()?);
-    cropped(bits, chroma, coded)
+    Some(HevcPicture { size: cropped(bits, chroma, coded)?, sublayers })
 }
 
 fn read_chroma(bits: &mut Bits<'_>) -> Option<u32> {
@@ -128,12 +140,6 @@ fn cropped(bits: &mut Bits<'_>, chroma: u32, (width, height): (u32, u32)) -> Opt
     };
     let width = crop(width, matches!(chroma, CHROMA_420 | CHROMA_422))?;
     Some((width, crop(height, chroma == CHROMA_420)?))
-}
-
-/// Takes out the byte 3 that follows two zeros, which keeps start codes out of a unit.
-fn unescaped(unit: &[u8]) -> Vec<u8> {
-    let is_kept = |at: &usize| !unit[..=*at].ends_with(&[0, 0, 3]);
-    (0..unit.len()).filter(is_kept).map(|at| unit[at]).collect()
 }
 
 /// AV1, 5.5.1. `obu` begins with its header and its length.

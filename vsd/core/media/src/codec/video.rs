@@ -20,7 +20,7 @@ pub fn parse_video_config(codec: VideoCodec, config: &[u8]) -> Option<VideoForma
         return None;
     }
 
-    let sps = || parameter_sets(codec, config)?.into_iter().find(|unit| is_sps(codec, unit));
+    let sps = || first_sps(codec, config);
     let (width, height) = match codec {
         VideoCodec::H264 => picture_size::of_h264(sps()?)?.size,
         VideoCodec::Hevc => picture_size::of_hevc(sps()?)?,
@@ -35,8 +35,7 @@ pub fn parse_video_config(codec: VideoCodec, config: &[u8]) -> Option<VideoForma
 /// Whether H.264 with this configuration is coded as interlaced.
 #[must_use]
 pub fn is_interlaced_h264(config: &[u8]) -> bool {
-    let mut units = parameter_sets(VideoCodec::H264, config).into_iter().flatten();
-    let sps = units.find(|unit| is_sps(VideoCodec::H264, unit));
+    let sps = first_sps(VideoCodec::H264, config);
     sps.and_then(picture_size::of_h264).is_some_and(|picture| picture.is_interlaced)
 }
 
@@ -68,6 +67,10 @@ pub fn self_contained(format: &VideoFormat, keyframe: Bytes) -> Bytes {
     let mut units = nal::split_at_lengths(&keyframe).peekable();
     let delimiter = units.next_if(|unit| is_delimiter(format.codec, unit));
     nal::join_with_lengths(delimiter.into_iter().chain(sets).chain(units))
+}
+
+pub(super) fn first_sps(codec: VideoCodec, config: &[u8]) -> Option<&[u8]> {
+    parameter_sets(codec, config)?.into_iter().find(|unit| is_sps(codec, unit))
 }
 
 fn is_sps(codec: VideoCodec, unit: &[u8]) -> bool {

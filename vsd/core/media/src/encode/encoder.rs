@@ -1,19 +1,17 @@
 //! ffmpeg as workers use it: it is fed a stored track, and needs no file.
 
-use std::sync::atomic::Ordering::Relaxed;
-
 use bytes::Bytes;
 use futures::{SinkExt, StreamExt, channel::mpsc, stream};
 use vs_core::{
     error::{ErrorCode, Failure},
-    manifest::{Segment, Track},
+    manifest::Track,
 };
 use vsd_core_cluster::cluster::NodeHost;
 
 use super::new_track::NewTrack;
 use crate::{
     packaging::retime::Retimer,
-    upload::{ffmpeg_args::FfmpegVersion, host::Program, stored_part::StoredPart},
+    upload::{ffmpeg_args::FfmpegVersion, host::Program},
 };
 
 /// ffmpeg, reading from memory.
@@ -44,22 +42,15 @@ pub(super) async fn feed<N: NodeHost>(
     track: &Track,
     mut input: mpsc::Sender<Bytes>,
 ) -> Result<bool, Failure> {
-    let node = new.writer.host.0;
-    let head = new.asset.clone().into_head().ok_or_else(|| invalid("the video was purged"))?;
     let (mut retimer, init) = Retimer::new(&track.init);
     let mut slices = vec![init];
 
-    for no in 0..track.parts.len() {
-        let stored = StoredPart::load(node, &head, track, no).await?;
-        for Segment { chunks, .. } in &stored.part.segments {
-            for chunk in chunks {
-                slices.extend(retimer.push(stored.read(chunk).await?));
-                let mut batch = stream::iter(std::mem::take(&mut slices)).map(Ok);
-                if input.send_all(&mut batch).await.is_err() {
-                    return Ok(false);
-                }
-                new.bytes_done.fetch_add(chunk.bytes.into(), Relaxed);
-            }
+    let mut chunks = new.read_source(track);
+    while let Some(chunk) = chunks.next().await {
+        slices.extend(retimer.push(chunk?));
+        let mut batch = stream::iter(std::mem::take(&mut slices)).map(Ok);
+        if input.send_all(&mut batch).await.is_err() {
+            return Ok(false);
         }
     }
     Ok(true)

@@ -5,6 +5,7 @@
 //! (`meta/apply/tracks.rs` has the rules).
 
 pub mod blockers;
+mod captions;
 pub mod encoder;
 pub mod ladder;
 pub mod new_track;

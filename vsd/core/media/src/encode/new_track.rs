@@ -9,7 +9,12 @@ use std::{
     time::Duration,
 };
 
-use futures::{future::select, stream};
+use bytes::Bytes;
+use futures::{
+    StreamExt, TryStreamExt,
+    future::select,
+    stream::{self, BoxStream},
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{AssetId, JobId},
@@ -29,6 +34,7 @@ use crate::{
     upload::{
         host::{TrackHost, UploadEvent},
         sidecar::{Sidecar, sidecar_tracks},
+        stored_part::StoredPart,
         writer::{ChunkedSegment, ReplicaCheck, TrackWriter, WriteTarget},
     },
 };
@@ -95,6 +101,31 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
         let state = self.writer.host.0.local_state();
         let loaded = Presentation::load(&state.view(), &self.asset).map_err(Unavailable::from)?;
         loaded.ok_or_else(|| Failure::new(ErrorCode::Busy, "the video is not indexed yet"))
+    }
+
+    /// Reads the chunks of a stored track in their order, and counts them as the progress of the job.
+    pub(crate) fn read_source<'b>(
+        &'b self,
+        track: &'b Track,
+    ) -> BoxStream<'b, Result<Bytes, Failure>> {
+        self.bytes_total.store(track.bytes, Relaxed);
+
+        let load = move |no| async move {
+            let purged = || Failure::new(ErrorCode::MediaRejected, "the video was purged");
+            let head = self.asset.clone().into_head().ok_or_else(purged)?;
+            let stored = Arc::new(StoredPart::load(self.writer.host.0, &head, track, no).await?);
+
+            let chunks = stored.part.segments.iter().flat_map(|segment| segment.chunks.clone());
+            let read = stream::iter(Vec::from_iter(chunks)).then(move |chunk| {
+                let stored = Arc::clone(&stored);
+                async move { stored.read(&chunk).await }
+            });
+            Ok::<_, Failure>(read.boxed())
+        };
+        let count = |chunk: &Bytes| {
+            self.bytes_done.fetch_add(chunk.len() as u64, Relaxed);
+        };
+        stream::iter(0..track.parts.len()).then(load).try_flatten().inspect_ok(count).boxed()
     }
 
     /// Keeps the lease while the track is written, and commits it. Fails with `Fenced` once the
@@ -164,12 +195,15 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
 /// # Errors
 /// When it is neither subtitles nor a poster.
 pub fn sidecar_track(asset: &AssetRecord, sidecar: &Sidecar) -> Result<Track, Failure> {
-    // Subtitles are named `s0`, `s1` and so on. New ones get the number after the highest.
+    let mut tracks = sidecar_tracks(std::slice::from_ref(sidecar), next_subtitle_number(asset))?;
+    Ok(tracks.remove(0))
+}
+
+/// Subtitles are named `s0`, `s1` and so on. New ones get the number after the highest.
+pub(super) fn next_subtitle_number(asset: &AssetRecord) -> usize {
     let numbers =
         asset.tracks.iter().filter_map(|track| track.name.strip_prefix('s')?.parse::<usize>().ok());
-    let next_number = numbers.max().map_or(0, |last| last + 1);
-    let mut tracks = sidecar_tracks(std::slice::from_ref(sidecar), next_number)?;
-    Ok(tracks.remove(0))
+    numbers.max().map_or(0, |last| last + 1)
 }
 
 /// Adds subtitles or a poster.

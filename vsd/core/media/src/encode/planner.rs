@@ -1,6 +1,6 @@
 //! Opens a job for each video with a missing rendition: one that its upload asked for, or one that
 //! browsers need. Also opens one for each video that an earlier release has probed, and for each that
-//! is to get a transcript.
+//! has closed captions or is to get a transcript.
 //!
 //! Every worker does this; the log takes one such job for an asset. Few are open at a time, so the
 //! library is the queue.
@@ -15,7 +15,9 @@ use vs_core::{
     id::AssetId,
     limit::PAGE_ITEMS_MAX,
     manifest::{Track, TrackKind},
-    media::{details::TrackFlag, rendition::Rendition, transcript::Transcript},
+    media::{
+        captions::CAPTIONS_JOB, details::TrackFlag, rendition::Rendition, transcript::Transcript,
+    },
 };
 use vsd_core_cluster::cluster::{BackgroundWork, MetaState, NodeHost, Unavailable};
 use vsd_core_state::meta::{
@@ -23,7 +25,7 @@ use vsd_core_state::meta::{
     table::{AssetRecord, AssetState, JobKind, JobState, SettingName},
 };
 
-use super::{ladder::missing_renditions, transcript::transcript_of};
+use super::{captions::is_captions_job, ladder::missing_renditions, transcript::transcript_of};
 use crate::packaging::presentation::Presentation;
 
 /// Assets that are looked at between two pauses.
@@ -43,6 +45,7 @@ const WAITING_TRANSCRIPTS_MAX: usize = 2;
 pub enum Planned {
     Renditions,
     Probes,
+    Captions,
     Transcripts,
 }
 
@@ -59,6 +62,7 @@ pub async fn keep_planning(node: &impl NodeHost, planned: Planned) {
     let work = match planned {
         Planned::Renditions => BackgroundWork::PlanRenditions,
         Planned::Probes => BackgroundWork::PlanProbes,
+        Planned::Captions => BackgroundWork::PlanCaptions,
         Planned::Transcripts => BackgroundWork::PlanTranscripts,
     };
 
@@ -80,6 +84,7 @@ pub async fn keep_planning(node: &impl NodeHost, planned: Planned) {
             let is_planned = match planned {
                 Planned::Renditions => plan_renditions(node, asset).await,
                 Planned::Probes => plan_probe(node, asset, &mut opened_probes).await,
+                Planned::Captions => plan_captions(node, asset).await,
                 Planned::Transcripts => plan_transcript(node, asset).await,
             };
             let is_planned = is_planned.unwrap_or_else(|error| {
@@ -186,6 +191,29 @@ async fn plan_probe(
 }
 
 /// Returns whether nothing is left to plan for the asset.
+async fn plan_captions(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailable> {
+    {
+        let state = node.local_state();
+        let view = state.view();
+        let Some(asset) = view.asset(id)? else { return Ok(true) };
+        if asset.state == AssetState::Dead || (asset.is_finished() && !asset.wants_captions()) {
+            return Ok(true);
+        }
+        if !is_in_use(&view, &asset)? {
+            return Ok(false);
+        }
+    }
+    if waiting_jobs(node)? >= WAITING_JOBS_MAX {
+        return Ok(false);
+    }
+
+    let renditions = vec![CAPTIONS_JOB.to_owned()];
+    let response =
+        node.propose(Command::EncodeRequest { asset: id, renditions, is_automatic: false }).await?;
+    Ok(response.into_result().is_ok())
+}
+
+/// Returns whether nothing is left to plan for the asset.
 async fn plan_transcript(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailable> {
     {
         let state = node.local_state();
@@ -211,8 +239,12 @@ async fn plan_transcript(node: &impl NodeHost, id: AssetId) -> Result<bool, Unav
             && is_made_in_background(&view, &asset)?
             && !missing_renditions(&presentation, Vec::new()).is_empty();
         let mut waiting = view.jobs(None, PAGE_ITEMS_MAX)?;
+        let awaits_captions = asset.wants_captions()
+            || waiting
+                .iter()
+                .any(|job| job.asset == Some(id) && is_captions_job(job) && !job.state.is_over());
         waiting.retain(|job| job.state == JobState::Waiting && transcript_of(job).is_some());
-        if awaits_renditions || waiting.len() >= WAITING_TRANSCRIPTS_MAX {
+        if awaits_renditions || awaits_captions || waiting.len() >= WAITING_TRANSCRIPTS_MAX {
             return Ok(false);
         }
     }

@@ -5,7 +5,7 @@
 
 use vs_core::{
     manifest::{Track, TrackKind},
-    media::{index::FragmentStart, rendition::Rendition},
+    media::{captions::is_extracted, index::FragmentStart, rendition::Rendition},
 };
 use vsd_core_state::meta::table::{AssetRecord, SourceInfo, SourceStream};
 
@@ -154,6 +154,8 @@ impl Revision<'_> {
         match Rendition::from_name(&old.name) {
             // Drafts grow meanwhile, so `apply` carries them over.
             _ if old.is_draft() => None,
+            // Captions have the times of the old pictures, so a job extracts them again.
+            None if is_extracted(old) && !self.has_same_picture(tracks) => None,
             Some(Rendition::Quick { .. } | Rendition::H264 { .. }) => {
                 self.has_same_picture(tracks).then(|| old.clone())
             }
@@ -189,6 +191,7 @@ impl Revision<'_> {
         };
 
         source.missing_us = old.missing_us;
+        source.has_new_captions = old.has_new_captions;
         for (at, (stream, old)) in source.streams.iter_mut().zip(&old.streams).enumerate() {
             if made_streams(conversion).all(|made| made != at) {
                 stream.note.clone_from(&old.note);
@@ -209,7 +212,7 @@ impl Revision<'_> {
         let start = Boundary { offset: 0, time_us: 0, start: FragmentStart::Key };
         let played = tracks.iter().filter(|track| track.kind.is_audio_or_video());
         let streams = played.map(|track| Stream::new(track.clone(), vec![start], &[])).collect();
-        let presentation = Presentation { streams, subtitles: Vec::new() };
+        let presentation = Presentation { streams, ..Presentation::default() };
 
         let is_size =
             |name: &str| matches!(Rendition::from_name(name), Some(Rendition::H264 { .. }));

@@ -1,8 +1,6 @@
 //! Makes subtitles from speech. ffmpeg decodes a stored audio track, and a model hears it in windows
 //! of a few minutes, so that memory does not grow with the length of the video.
 
-use std::sync::atomic::Ordering::Relaxed;
-
 use futures::{channel::mpsc, future::try_join, stream};
 use vs_core::{
     error::Failure,
@@ -85,7 +83,6 @@ pub(super) async fn transcribe<N: NodeHost>(
         wanted.language.as_ref().and_then(|tag| best_in_language(&audio, TrackKind::Audio, tag));
     let source =
         audio.get(in_language.unwrap_or(0)).ok_or_else(|| invalid("the video has no audio"))?;
-    new.bytes_total.store(source.bytes, Relaxed);
 
     // Silence fills a late start and gaps, so a sample's place is its time in the video.
     let output = format!("-af aresample={SAMPLE_RATE}:async=1:first_pts=0 -ac 1 -f s16le");

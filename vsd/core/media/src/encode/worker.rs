@@ -1,5 +1,6 @@
 //! The jobs that one worker does alone, under a lease on the whole asset: it makes a track of a
-//! [complete rendition](super::renditions), a transcript, or [all tracks anew](super::reprocess).
+//! [complete rendition](super::renditions), of closed captions or of a transcript, or makes
+//! [all tracks anew](super::reprocess).
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -18,6 +19,7 @@ use vsd_core_state::meta::{
 
 use super::{
     blockers::{is_short_of_space, waits_for_tier},
+    captions::{extract_captions, is_captions_job},
     encoder::Encoder,
     new_track::{NewTrack, OneTrack},
     renditions::finish,
@@ -81,6 +83,8 @@ pub async fn keep_encoding(
         let mut attempts: Attempts = failures.remove(&job.id).unwrap_or_default();
         let done = if let Some(transcript) = transcript_of(&job) {
             new.commit(Box::pin(transcribe(&new, &transcript, encoder, transcriber))).await
+        } else if is_captions_job(&job) {
+            new.commit(Box::pin(extract_captions(&new, encoder))).await
         } else if job.kind == JobKind::Encode {
             new.commit(Box::pin(finish::write_track(&new, &job, encoder))).await
         } else {
@@ -124,7 +128,8 @@ fn next_job(node: &impl NodeHost, lane: Lane) -> Result<Option<(AssetId, JobReco
         }
         let Some(asset) = view.asset(job.asset.unwrap_or_default())? else { continue };
 
-        let is_rendition = job.kind == JobKind::Encode && lane == Lane::Media;
+        let is_rendition =
+            job.kind == JobKind::Encode && lane == Lane::Media && !is_captions_job(&job);
         let awaits_pieces = is_rendition
             && view.upgrade()?.supports(Feature::Pieces)
             && !finish::is_due(&asset, &job);

@@ -46,9 +46,15 @@ pub fn init(video: Option<&VideoFormat>, audio: Option<&AudioFormat>) -> Bytes {
 }
 
 /// The init segment of a video track whose fragments show every picture `delay` ticks too late.
-pub fn delayed_video_init(format: &VideoFormat, timescale: u32, delay: u32) -> Bytes {
+/// `more_boxes` follow the configuration in the sample entry.
+pub fn delayed_video_init(
+    format: &VideoFormat,
+    more_boxes: &[u8],
+    timescale: u32,
+    delay: u32,
+) -> Bytes {
     let edits = EditList { delay: 0, skipped: delay };
-    let track = Track { timescale, edits, ..Track::video(format, &[]) };
+    let track = Track { timescale, edits, ..Track::video(format, more_boxes) };
     movie(&track.trak(), VIDEO_TRACK..=VIDEO_TRACK, None)
 }
 

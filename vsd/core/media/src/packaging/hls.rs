@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use vs_core::{
     manifest::{Track, TrackKind},
     media::{
+        captions::is_captions,
         details::TrackFlag,
         menu::labels,
         picture::{Hdr, dolby_vision_5_level},
@@ -175,6 +176,10 @@ fn variant_lines(
     }
     if !presentation.subtitles.is_empty() {
         groups += &format!(",SUBTITLES=\"{SUBTITLE_GROUP}\"");
+    }
+    // Otherwise players would offer the captions a second time, from the pictures.
+    if presentation.subtitles.iter().any(is_captions) {
+        groups += ",CLOSED-CAPTIONS=NONE";
     }
     let choice =
         if audience == Audience::All { attributes_to_choose_by(variant) } else { String::new() };

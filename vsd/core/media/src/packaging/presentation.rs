@@ -1,8 +1,9 @@
 //! The tracks of a video as players are offered them.
 
-use std::{cmp::Reverse, ops::Range};
+use std::{cmp::Reverse, collections::BTreeMap, ops::Range};
 
 use vs_core::{
+    feature::Feature,
     hash::Hash,
     manifest::{Segment, Track, TrackKind},
     media::{
@@ -13,7 +14,10 @@ use vs_core::{
     },
     subtitles::webvtt,
 };
-use vsd_core_state::meta::{TableError, View, table::AssetRecord};
+use vsd_core_state::meta::{
+    TableError, View,
+    table::{AssetRecord, renditions::RenditionRules},
+};
 
 use super::{
     codec::Codec,
@@ -73,6 +77,10 @@ pub struct Presentation {
     /// Tracks of the file before their renditions.
     pub streams: Vec<Stream>,
     pub subtitles: Vec<Track>,
+    /// The rules of the renditions that are begun.
+    pub(crate) begun_rules: BTreeMap<String, RenditionRules>,
+    /// The rules of all others.
+    pub(crate) new_rules: RenditionRules,
 }
 
 impl Stream {
@@ -169,7 +177,13 @@ impl Presentation {
             .filter(|track| track.kind == TrackKind::Subtitle)
             .cloned()
             .collect();
-        let mut presentation = Self { streams: Vec::new(), subtitles };
+        let begun = asset.renditions.iter().filter(|(_, record)| record.is_begun());
+        let mut presentation = Self {
+            streams: Vec::new(),
+            subtitles,
+            begun_rules: begun.map(|(name, record)| (name.clone(), record.rules)).collect(),
+            new_rules: newest_rules(view)?,
+        };
 
         for track in asset.tracks.iter().filter(|track| track.kind.is_audio_or_video()) {
             let Some(segments) = load_segments(view, asset, track)? else { return Ok(None) };
@@ -352,6 +366,12 @@ impl Presentation {
             self.streams.iter().flat_map(|stream| &stream.pieces).map(|piece| piece.duration_us);
         (lengths.fold(webvtt::PIECE_US, u64::max) + 500_000) / 1_000_000
     }
+}
+
+/// The rules for a rendition that is begun now. Every worker of the cluster knows them.
+pub(crate) fn newest_rules(view: &View<'_>) -> Result<RenditionRules, TableError> {
+    let has_v2 = view.upgrade()?.supports(Feature::RenditionRules);
+    Ok(if has_v2 { RenditionRules::V2 } else { RenditionRules::V1 })
 }
 
 /// None if a part is missing.

@@ -105,7 +105,7 @@ fn short(track: Track) -> Stream {
 }
 
 fn presentation(streams: Vec<Stream>) -> Presentation {
-    Presentation { streams, subtitles: vec![] }
+    Presentation { streams, ..Presentation::default() }
 }
 
 fn number_after(text: &str, label: &str) -> u64 {
@@ -194,7 +194,7 @@ proptest! {
             };
             let streams = [video("v0"), track(0, TrackKind::Audio, "opus"), track(1, TrackKind::Audio, "opus")];
             let subtitles = [2, 3].map(|at| track(at, TrackKind::Subtitle, "webvtt")).into();
-            let all = Presentation { streams: streams.map(short).into(), subtitles };
+            let all = Presentation { streams: streams.map(short).into(), subtitles, ..Presentation::default() };
             [hls::master_playlist(&all, Audience::Browsers), dash::manifest(&all, Audience::Browsers)]
         };
         let structure = |text: String| text.replace(|c: char| !c.is_control() && !"\"<>&#".contains(c), "");

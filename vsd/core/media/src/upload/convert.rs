@@ -334,6 +334,10 @@ impl Conversion {
             let end_us = self.made.iter().map(|made| made.track.duration_us).max();
             plan.note_damage(end_us.unwrap_or(0), self.had_read_errors, has_media_details);
         }
+
+        let video = self.made.iter().find(|made| made.track.kind == TrackKind::Video);
+        plan.source.has_new_captions =
+            plan.notes_captions && video.is_some_and(|video| video.has_captions);
         plan.source
     }
 

@@ -7,7 +7,7 @@ use vs_core::{
     manifest::TrackKind,
     media::{
         boxes::find,
-        mp4::{Fragment, Mp4Piece, Splitter},
+        mp4::{Fragment, Header, Mp4Piece, Splitter},
     },
     subtitles,
 };
@@ -17,6 +17,7 @@ use super::{
     track_plan::{ADTS, ConversionMode, MediaPlan, TrackPlan},
     trim::joiner::Joiner,
 };
+use crate::codec::captions::{CaptionDetector, codec_with_captions};
 
 /// A track may be longer than the uploaded file by this much, and by this factor.
 const TRACK_GROWTH_BYTES: u64 = 256 << 20;
@@ -67,6 +68,7 @@ pub(crate) struct Cutter<'a> {
     pub(crate) last_gap: Range<u64>,
     /// For copied ADTS: whether frames began with a single channel, and with a pair.
     first_elements: Option<[bool; 2]>,
+    pub(crate) captions: CaptionDetector,
 }
 
 impl<'a> Cutter<'a> {
@@ -96,6 +98,7 @@ impl<'a> Cutter<'a> {
             still_us_max,
             last_gap: 0..0,
             first_elements: is_adts.then_some([false; 2]),
+            captions: CaptionDetector::default(),
         }
     }
 
@@ -129,6 +132,7 @@ impl<'a> Cutter<'a> {
                 Mp4Piece::Init(_) => return Err(failed("ffmpeg wrote a second MP4 header")),
                 Mp4Piece::Fragment(fragment) => {
                     self.check(&fragment)?;
+                    self.look_for_captions(&fragment);
                     segments.extend(self.segmenter.push(&fragment).map_err(failed)?);
                 }
             }
@@ -141,6 +145,10 @@ impl<'a> Cutter<'a> {
         if self.plan.is_substation() {
             let webvtt = subtitles::extracted_to_webvtt(&String::from_utf8_lossy(&self.whole));
             self.whole = webvtt.as_deref().unwrap_or(subtitles::EMPTY_WEBVTT).into();
+        } else if self.plan.track.kind == TrackKind::Subtitle
+            && let Ok(webvtt) = str::from_utf8(&self.whole)
+        {
+            self.whole = subtitles::with_line_directions(webvtt.to_owned()).as_str().into();
         }
         if !self.whole.is_empty() {
             return Ok(MediaSegment {
@@ -187,6 +195,18 @@ impl<'a> Cutter<'a> {
             Err(failed("its number of channels changes"))
         } else {
             Ok(())
+        }
+    }
+
+    fn look_for_captions(&mut self, fragment: &Fragment) {
+        let Some(codec) = codec_with_captions(&self.plan.track.codec) else { return };
+        if self.captions.has_found_text {
+            return;
+        }
+
+        let frames = Header::of_init(&self.init).and_then(|header| fragment.samples(&header));
+        for frame in frames.unwrap_or_default() {
+            self.captions.push(codec, &frame.data);
         }
     }
 

@@ -1,12 +1,10 @@
 //! The command line of ffmpeg for one pass over a file, for ffmpeg 4.4 and later.
 
-use vs_core::{
-    manifest::TrackKind,
-    media::picture::{Hdr, deinterlace_filter},
-};
+use vs_core::{manifest::TrackKind, media::picture::deinterlace_filter};
 
 use super::{
     audio_mix::AudioMix,
+    colours::{BT709_TAGS, OVER_BLACK, Recolouring},
     track_plan::{ADTS, ConversionMode, DISCONTINUOUS, MediaPlan, TrackPlan},
     trim::opening::AV1_CUT_FILTER,
 };
@@ -144,12 +142,24 @@ impl Excerpt<'_> {
     }
 }
 
-/// The arguments that name the colours of a picture that was tone-mapped.
-pub(crate) const SDR_TAGS: &str = "-colorspace bt709 -color_primaries bt709 -color_trc bt709";
+/// The arguments that filter a picture that is transcoded, and name its colours.
+fn picture_args(plan: &TrackPlan) -> String {
+    let mut filters = Vec::new();
+    if plan.codec == "av1" {
+        filters.push(AV1_CUT_FILTER.to_owned());
+    }
+    filters.push(deinterlace_filter(plan.track.width, plan.track.height).to_owned());
+    if plan.pixels.has_alpha {
+        filters.push(OVER_BLACK.to_owned());
+    }
+    filters.push("pad=ceil(iw/2)*2:ceil(ih/2)*2".to_owned());
 
-/// The filters that tone-map.
-pub(crate) fn sdr_filter(hdr: Hdr) -> String {
-    format!("{},scale=out_color_matrix=bt709:out_range=tv", hdr.tone_map_filter())
+    let recolouring = match plan.hdr {
+        Some(hdr) => Recolouring::ToneMap(hdr),
+        None if plan.pixels.are_rgb => Recolouring::FromRgb,
+        None => return format!("-vf {}", filters.join(",")),
+    };
+    format!("-vf {},{} {BT709_TAGS}", filters.join(","), recolouring.filter())
 }
 
 /// The arguments that select the stream of a track, and mix its channels.
@@ -186,14 +196,7 @@ fn codec_args(media: &MediaPlan, plan: &TrackPlan, version: FfmpegVersion) -> St
         }
         (ConversionMode::CopyTrimmed, _) => format!("{copy} -copypriorss 0"),
         (_, TrackKind::Video) => {
-            let timing = version.keep_frame_times();
-            let deinterlace = deinterlace_filter(track.width, track.height);
-            let colours =
-                plan.hdr.map_or(String::new(), |hdr| format!(",{} {SDR_TAGS}", sdr_filter(hdr)));
-            let cut =
-                if plan.codec == "av1" { format!("{AV1_CUT_FILTER},") } else { String::new() };
-            let pad = "pad=ceil(iw/2)*2:ceil(ih/2)*2";
-            format!("{VIDEO_ENCODER} {timing} -vf {cut}{deinterlace},{pad}{colours}")
+            format!("{VIDEO_ENCODER} {} {}", version.keep_frame_times(), picture_args(plan))
         }
         (_, TrackKind::Audio) => {
             let rate = if track.sample_rate > 96_000 { "-ar 48000" } else { "" };

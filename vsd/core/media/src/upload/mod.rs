@@ -5,6 +5,7 @@
 //! invalid value is an error with a readable reason.
 
 pub(crate) mod audio_mix;
+pub(crate) mod colours;
 pub(crate) mod convert;
 mod cutter;
 pub mod unplayable;

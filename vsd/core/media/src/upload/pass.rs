@@ -41,6 +41,7 @@ pub(crate) struct FinishedTrack {
     pub(crate) track: Track,
     /// The fragments of each segment.
     pub(crate) index: Vec<Vec<FragmentRef>>,
+    pub(crate) has_captions: bool,
 }
 
 /// The tracks that a pass has made, and those that failed.
@@ -145,6 +146,10 @@ pub(crate) async fn run_pass<W: MediaHost>(
         stream: tracks[at].stream,
         track,
         index: std::mem::take(&mut outputs[at].index),
+        has_captions: outputs[at]
+            .cutter
+            .as_ref()
+            .is_ok_and(|cutter| cutter.captions.has_found_text),
     };
     let made = written.into_iter().map(made).collect();
     let failed = tracks

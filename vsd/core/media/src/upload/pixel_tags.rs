@@ -1,6 +1,9 @@
 //! What the probe says of the shape and the colours of a video's pixels, from its header or its frames.
 
-use super::probe::Stream;
+use super::{
+    colours::{has_alpha, is_padded, is_rgb},
+    probe::Stream,
+};
 
 /// ffprobe's names for the common code points of ITU-T H.273.
 const PRIMARIES: &[(&str, u16)] =
@@ -17,6 +20,8 @@ const MATRICES: &[(&str, u16)] = &[("bt709", 1), ("bt470bg", 5), ("smpte170m", 6
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct PixelTags {
     pub(crate) are_square: bool,
+    pub(crate) are_rgb: bool,
+    pub(crate) has_alpha: bool,
     pub(crate) colours: Colours,
 }
 
@@ -35,7 +40,9 @@ pub(crate) enum Colours {
 impl PixelTags {
     pub(super) fn of(stream: &Stream) -> Self {
         let are_square = matches!(stream.sample_aspect_ratio.as_str(), "" | "0:1" | "1:1");
-        Self { are_square, colours: Colours::of(stream) }
+        let format = stream.pix_fmt.as_deref().unwrap_or_default();
+        let has_alpha = has_alpha(format) && !is_padded(format, &stream.codec_name);
+        Self { are_square, are_rgb: is_rgb(format), has_alpha, colours: Colours::of(stream) }
     }
 }
 

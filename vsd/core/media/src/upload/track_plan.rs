@@ -98,8 +98,10 @@ pub struct MediaPlan {
     pub(crate) keeps_gaps: bool,
     /// The file ends in the middle of a packet.
     pub(crate) is_cut_in_packet: bool,
+    /// The cluster can record that the video has closed captions.
+    pub(crate) notes_captions: bool,
     /// What may be the time of the recording, the best first. The daemon reads them, because a core
-    /// has no calendar.
+    /// knows no time zones.
     pub date_tags: Vec<String>,
     pub camera: Camera,
 }
@@ -129,7 +131,7 @@ impl MediaPlan {
         if !upgrade.supports(Feature::TrackDetails) {
             self.drop_details();
         }
-        self.fit_date(upgrade);
+        self.fit_source(upgrade);
 
         let room = upgrade.tracks_max() - 1 - sidecars.len();
         for (at, TrackPlan { stream, track, .. }) in self.tracks.clone().into_iter().enumerate() {
@@ -143,8 +145,9 @@ impl MediaPlan {
         }
     }
 
-    /// Leaves out what the cluster cannot store yet of the date of recording.
-    pub(crate) fn fit_date(&mut self, upgrade: &UpgradeRecord) {
+    /// Leaves out what the cluster cannot store yet of the date of recording and of captions.
+    pub(crate) fn fit_source(&mut self, upgrade: &UpgradeRecord) {
+        self.notes_captions = upgrade.supports(Feature::Captions);
         self.source.recorded_offset_minutes.take_if(|_| !upgrade.supports(Feature::Kinds));
         self.source.date.take_if(|_| !upgrade.supports(Feature::RecordedDates));
     }
@@ -280,6 +283,7 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
         recorded_ms: None,
         recorded_offset_minutes: None,
         date: None,
+        has_new_captions: false,
         probe_revision: Some(PROBE_REVISION),
     };
 
@@ -325,6 +329,7 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
         announced_us: probe.announced_us(),
         keeps_gaps,
         is_cut_in_packet: false,
+        notes_captions: false,
         date_tags: probe.date_tags(),
         camera: probe.camera(),
     })

@@ -3,7 +3,11 @@
 use vs_core::{
     layout::Layout,
     manifest::TrackKind,
-    media::{language::LanguageTag, picture::dolby_vision_5_level},
+    media::{
+        language::LanguageTag,
+        picture::dolby_vision_5_level,
+        spatial::{Projection, StereoLayout},
+    },
     text::counted,
 };
 use vsd_core_state::meta::{
@@ -21,7 +25,7 @@ const DOLBY_VISION_5: &str = "the video is in Dolby Vision profile 5, which look
                               Dolby Vision, or with `mpv --vo=gpu-next`";
 
 /// A sentence for each audio, video or text stream that is damaged or has no track, and one for all
-/// bitmap subtitles, for colours that most players get wrong, and for added tracks that were lost.
+/// bitmap subtitles, for pictures that most players get wrong, and for added tracks that were lost.
 #[must_use]
 pub fn source_warnings(asset: &AssetRecord) -> Vec<String> {
     let streams = asset.source.as_ref().map_or(&[][..], |source| &source.streams);
@@ -30,6 +34,7 @@ pub fn source_warnings(asset: &AssetRecord) -> Vec<String> {
     if asset.tracks.iter().any(|track| dolby_vision_5_level(&track.init).is_some()) {
         warnings.push(DOLBY_VISION_5.to_owned());
     }
+    warnings.extend(spatial_warning(asset));
     if !asset.lost_tracks.is_empty() {
         warnings.push(format!(
             "{} with subtitles or a poster could not be read when the video was repaired; add the \
@@ -54,6 +59,18 @@ fn stream_warning(
             (is_played && stream.is_left_out()).then(|| format!("{kind} stream {at} is {note}"))
         }
     }
+}
+
+fn spatial_warning(asset: &AssetRecord) -> Option<String> {
+    let init = &asset.tracks.iter().find(|track| track.kind == TrackKind::Video)?.init;
+    let sphere = Projection::of_init(init).map(|it| format!("360-degree ({})", it.as_str()));
+    let stereo = StereoLayout::of_init(init).map(|it| format!("3D ({})", it.as_str()));
+
+    let marks = Vec::from_iter(sphere.into_iter().chain(stereo));
+    (!marks.is_empty()).then(|| {
+        let marks = marks.join(" and ");
+        format!("the video is {marks}, but is shown flat here; download it for a player that supports this")
+    })
 }
 
 fn bitmap_warning(streams: &[SourceStream], has_original: bool) -> Option<String> {

@@ -63,6 +63,7 @@ pub fn lease(piece: u32) -> LeaseId {
 
 pub fn run_request(asset: &AssetRecord, name: &str, piece: u32) -> RunRequest {
     RunRequest {
+        rules: asset.rendition(name).rules,
         lease: lease(piece),
         pieces: piece..piece + 1,
         source: asset.source_of(name).map_or(Hash::of(&[]), |source| source.sha256),

@@ -207,6 +207,8 @@ export class Stream {
   #load(start) {
     const hls = new Hls({
       enableWorker: false,
+      // Closed captions come as a subtitle track.
+      enableCEA708Captions: false,
       backBufferLength: 60,
       startPosition: start || -1,
       xhrSetup: (request, url) => this.#open(request, url),

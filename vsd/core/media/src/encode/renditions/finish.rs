@@ -133,5 +133,5 @@ async fn write_pieces<N: NodeHost>(
         }
     });
     let track = new.writer.write(track, segments, |_, _| {}).await?;
-    Ok(FinishedTrack { stream: 0, track, index })
+    Ok(FinishedTrack { stream: 0, track, index, has_captions: false })
 }

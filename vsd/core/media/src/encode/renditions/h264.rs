@@ -2,16 +2,17 @@
 
 use std::ops::Range;
 
-use vs_core::{error::Failure, hash::Hash, media::picture::deinterlace_filter};
+use vs_core::{error::Failure, hash::Hash};
 use vsd_core_state::meta::table::renditions::{EncoderId, EncoderKind};
 
 use super::{
+    filters::{picture_filters, recolouring},
     output::{FrameReader, muxer_args},
     plan::Plan,
 };
 use crate::{
     encode::encoder::invalid,
-    upload::ffmpeg_args::{FfmpegVersion, SDR_TAGS, sdr_filter},
+    upload::{colours::BT709_TAGS, ffmpeg_args::FfmpegVersion},
 };
 
 /// Levels of H.264, with their most macroblocks in a frame and in a second (ITU-T H.264, table A-1).
@@ -64,20 +65,7 @@ impl H264Encoder<'_> {
         pieces: &Range<u32>,
         version: FfmpegVersion,
     ) -> String {
-        let span = plan.span_us(pieces);
-        let mut trim = format!("trim=start={}us", span.start);
-        if pieces.end < plan.piece_count() {
-            trim += &format!(":end={}us", span.end);
-        }
-
-        // The deinterlacer comes first, because it needs the frames on both sides of a cut.
-        let picture = plan.source.track.picture();
-        let deinterlace = deinterlace_filter(picture.width, picture.height).to_owned();
-        let method = if plan.rendition.is_quick() { "area" } else { "bicubic" };
-        let scale =
-            format!("scale={}:{}:flags={method},setsar=1", plan.track.width, plan.track.height);
-        let mut filters = vec![deinterlace, trim, scale];
-        filters.extend(picture.hdr.map(sdr_filter));
+        let mut filters = picture_filters(plan, pieces);
         filters.push(self.last_filter().to_owned());
 
         let keys = pieces.clone().flat_map(|piece| plan.key_times_us(piece));
@@ -90,7 +78,7 @@ impl H264Encoder<'_> {
              -video_track_timescale {timescale} {}",
             filters.join(","),
             self.codec_args(&target),
-            picture.hdr.map_or("", |_| SDR_TAGS),
+            recolouring(plan).map_or("", |_| BT709_TAGS),
             keys.join(","),
             version.keep_frame_times(),
             muxer_args(),

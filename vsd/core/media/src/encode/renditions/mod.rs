@@ -8,6 +8,7 @@
 mod audio;
 pub mod draft;
 pub mod encoder_host;
+mod filters;
 pub(super) mod finish;
 pub mod h264;
 mod lead_in;

@@ -11,12 +11,14 @@ use vs_core::{
         index::FragmentStart,
         mp4::Header,
         rendition::{LADDER, Rendition},
+        spatial::spatial_boxes,
     },
 };
+use vsd_core_state::meta::table::renditions::RenditionRules;
 
 use crate::{
     encode::ladder::{lines_of, source_of},
-    frames::mp4::{to_ticks, to_us},
+    frames::mp4::{boxed, to_ticks, to_us},
     packaging::{
         pieces::Boundary,
         presentation::{Presentation, Stream},
@@ -38,6 +40,8 @@ const CHANNEL_KBPS: u64 = 80;
 
 /// The bitrate limit of a video is at least this, however low that of its source is.
 const KBPS_MIN: u64 = 200;
+/// TVs play 60 frames a second. Phones record slightly more than they aim at.
+const FPS_MILLI_MAX: u32 = 61_000;
 const USUAL_FPS_MILLI: u32 = 30_000;
 /// x264 takes about this many times as long to encode a pixel as ffmpeg takes to decode one.
 const DECODED_PER_ENCODED: u64 = 5;
@@ -51,6 +55,9 @@ pub struct Plan {
     /// The rendition's track, still without segments or an init segment.
     pub track: Track,
     pub(super) kbps: u64,
+    pub(super) rules: RenditionRules,
+    /// One in this many frames of the source is kept.
+    pub(super) frame_step: u32,
     /// Where each piece starts, and where the last one ends.
     cuts_us: Vec<u64>,
 }
@@ -62,11 +69,16 @@ impl Plan {
         let source =
             source_of(presentation, &rendition).filter(|it| !it.pieces.is_empty())?.clone();
         let from = &source.track;
+        let rules = presentation.begun_rules.get(name).copied().unwrap_or(presentation.new_rules);
+        let frame_step = match rules {
+            RenditionRules::V1 => 1,
+            RenditionRules::V2 => from.fps_milli.div_ceil(FPS_MILLI_MAX).max(1),
+        };
 
         let empty = |kind, codec| Track {
             language: from.language.clone(),
             transcoded_from: Some(from.codec.clone()),
-            fps_milli: from.fps_milli,
+            fps_milli: from.fps_milli / frame_step,
             ..Track::new(name, kind, codec)
         };
         let Some(lines) = rendition.lines() else {
@@ -78,7 +90,8 @@ impl Plan {
                 ..empty(TrackKind::Audio, "aac")
             };
             let kbps = CHANNEL_KBPS * u64::from(channels);
-            return Some(Self { rendition, track, kbps, cuts_us: audio_cuts_us(&source), source });
+            let cuts_us = audio_cuts_us(&source);
+            return Some(Self { rendition, source, track, kbps, rules, frame_step, cuts_us });
         };
 
         let (width, height) = from.picture().scaled(lines, lines_of(from.picture()));
@@ -87,6 +100,8 @@ impl Plan {
             rendition,
             track: Track { width, height, ..empty(TrackKind::Video, "h264") },
             kbps: video_kbps(from, lines),
+            rules,
+            frame_step,
             cuts_us: video_cuts_us(&source, piece_us),
             source,
         })
@@ -129,10 +144,21 @@ impl Plan {
         if self.track.fps_milli == 0 { USUAL_FPS_MILLI } else { self.track.fps_milli }.into()
     }
 
+    /// The boxes of the source's sample entry that the rendition keeps.
+    pub(super) fn kept_boxes(&self) -> Vec<u8> {
+        match self.rules {
+            RenditionRules::V1 => Vec::new(),
+            RenditionRules::V2 => spatial_boxes(&self.source.track.init)
+                .flat_map(|(kind, content)| boxed(kind, &[content]))
+                .collect(),
+        }
+    }
+
     /// The work in one second of the video, as pixels to encode.
     pub(super) fn pixels_per_s(&self) -> u64 {
         let source = self.source.track.picture();
-        let decoded = u64::from(source.width) * u64::from(source.height);
+        let decoded =
+            u64::from(source.width) * u64::from(source.height) * u64::from(self.frame_step);
         let encoded = u64::from(self.track.width) * u64::from(self.track.height);
         let cost = if source.hdr.is_some() { HDR_COST } else { 1 };
         (encoded * cost + decoded / DECODED_PER_ENCODED) * self.fps_milli() / 1_000

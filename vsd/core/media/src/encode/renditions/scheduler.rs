@@ -280,6 +280,7 @@ impl<N: NodeHost, W: EncoderHost> Scheduler<'_, N, W> {
             encoder,
             job,
             replaces: needed.abandoned.iter().copied().chain(run.replaces).collect(),
+            rules: needed.plan.rules,
         });
         if !self.would_accept(&needed.key, &take) {
             return Ok(LeaseOutcome::NotAllowed);

@@ -18,7 +18,10 @@ use vsd_core_state::meta::{
 };
 
 use super::{plan::Plan, queue::Queue};
-use crate::{encode::blockers::waits_for_tier, packaging::presentation::Presentation};
+use crate::{
+    encode::blockers::waits_for_tier,
+    packaging::presentation::{Presentation, newest_rules},
+};
 
 /// A rendition that a viewer or a job needs pieces of.
 #[derive(Debug)]
@@ -81,8 +84,9 @@ impl Surveyor {
                 continue;
             }
 
+            let rules = if record.is_begun() { record.rules } else { newest_rules(view)? };
             let plan_id = (key.clone(), asset.version);
-            let mut plan = known.remove(&plan_id);
+            let mut plan = known.remove(&plan_id).filter(|plan| plan.rules == rules);
             if plan.is_none() {
                 let Some(presentation) = Presentation::load(view, &asset)? else { continue };
                 plan = Plan::of(&presentation, &key.name).map(Arc::new);

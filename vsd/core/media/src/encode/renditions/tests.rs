@@ -15,14 +15,14 @@ use vs_core::{
 use vsd_core_state::{
     meta::table::{
         ClusterTime,
-        renditions::{EncoderKind, LeaseId, PieceLease, PieceSet},
+        renditions::{EncoderKind, LeaseId, PieceLease, PieceSet, RenditionRules},
     },
     stream_format::{VideoCodec, VideoFormat},
     testing::{pieces::with_speed, tracks::ASSET},
 };
 
 use super::{
-    h264::H264Encoder,
+    h264::{H264Encoder, codec_name},
     offer::Offer,
     plan::Plan,
     queue::{Queue, Urgency},
@@ -56,7 +56,7 @@ fn source(times_us: &[u64], key_every: usize) -> Presentation {
         ..Track::new("v0", TrackKind::Video, "hevc")
     };
     let stream = Stream::new(track, starts.iter().enumerate().map(boundary).collect(), &[]);
-    Presentation { streams: vec![stream], subtitles: Vec::new() }
+    Presentation { streams: vec![stream], ..Presentation::default() }
 }
 
 /// Ten minutes with a keyframe every 8 s, which gives pieces of 4 s.
@@ -66,6 +66,22 @@ fn steady() -> Presentation {
 
 fn plan_of(source: &Presentation) -> Plan {
     Plan::of(source, "720p").expect("it has a source")
+}
+
+#[test]
+fn only_a_rendition_that_is_begun_now_drops_frames() {
+    let mut fast = steady();
+    fast.streams[0].track.fps_milli = 240_000;
+    fast.new_rules = RenditionRules::V2;
+    fast.begun_rules.insert("720p".to_owned(), RenditionRules::V1);
+
+    let described = |name| {
+        let plan = Plan::of(&fast, name).expect("it has a source");
+        let args = H264Encoder::X264.run_args(&plan, &(0..1), FfmpegVersion::parse(""));
+        (plan.track.fps_milli, codec_name(&plan), args.contains("select="))
+    };
+    assert_eq!(described("1080p"), (60_000, "avc1.64002a".to_owned(), true));
+    assert_eq!(described("720p"), (240_000, "avc1.640033".to_owned(), false));
 }
 
 #[test]

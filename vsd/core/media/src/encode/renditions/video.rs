@@ -107,7 +107,7 @@ impl Pictures {
         let span = plan.start_ticks(self.no)..plan.start_ticks(self.no + 1);
         EncodedPiece {
             no: self.no,
-            init: delayed_video_init(&format, timescale, delay),
+            init: delayed_video_init(&format, &plan.kept_boxes(), timescale, delay),
             bytes: fragments(&frames, span, timescale, delay.into()),
         }
     }

@@ -141,7 +141,8 @@ impl ApplyContext<'_, '_> {
 
         let mut record = asset.rendition(&key.name);
         let has_source = asset.source_of(&key.name).is_some_and(|it| it.sha256 == request.source);
-        let fits_draft = (record.pieces == 0 || record.pieces == request.total)
+        let is_same_plan = record.pieces == request.total && record.rules == request.rules;
+        let fits_draft = (!record.is_begun() || is_same_plan)
             && (record.encoder.is_none() || record.encoder == request.encoder);
         if !has_source || !fits_draft || pieces.is_empty() || pieces.end > request.total {
             return reject(Reason::PieceMismatch);
@@ -163,6 +164,7 @@ impl ApplyContext<'_, '_> {
 
         record.pieces = request.total;
         record.encoder = request.encoder;
+        record.rules = request.rules;
         asset.renditions.insert(key.name.clone(), record);
         self.txn.put::<Assets>(&asset.id, &asset);
         self.report_progress(&asset, key, id.node)

@@ -6,7 +6,7 @@
 //! - The original stays the uploaded file. If it is derived, each of its sources is among the new
 //!   tracks, so a source goes only together with the recipes that name it (DUR-3).
 
-use vs_core::{id::AssetId, manifest::Track};
+use vs_core::{id::AssetId, manifest::Track, media::captions::CAPTIONS_JOB};
 
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult, reject},
@@ -65,6 +65,9 @@ impl ApplyContext<'_, '_> {
         self.announce_replacement(&old, tracks)?;
         if !renditions.is_empty() {
             self.encode_request(*id, renditions, false)?;
+        }
+        if self.require_live_asset(*id)?.wants_captions() && self.has_room_for_worker_job()? {
+            self.encode_request(*id, &[CAPTIONS_JOB.to_owned()], false)?;
         }
         Ok(Response::Done)
     }

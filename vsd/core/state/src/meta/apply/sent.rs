@@ -97,7 +97,16 @@ impl ApplyContext<'_, '_> {
     fn put_sent(&mut self, sender: &Sender, name: SentName) -> Result<(), ApplyError> {
         check_text(Subject::FileName, name.path.as_str(), SENT_PATH_CHARS_MAX)?;
         let mut totals = self.view().sender_totals(sender)?;
-        if let Some(file) = name.file {
+
+        // An upload may have filled the file since its empty record was proposed.
+        if name.file.is_some_and(|file| file.is_empty()) {
+            let listed = self.view().sent_name(sender, &name.path)?.and_then(|name| name.file);
+            if listed.is_some_and(|file| !file.is_empty()) {
+                return Ok(());
+            }
+        }
+
+        if let Some(file) = name.file.filter(|file| !file.is_empty()) {
             totals.last_sent_ms = totals.last_sent_ms.max(Some(file.sent_ms));
             self.add_receipts(&[Receipt {
                 owner: sender.owner,

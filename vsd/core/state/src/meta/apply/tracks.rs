@@ -15,7 +15,12 @@ use vs_core::{
     id::{AssetId, JobId, NodeId, Version},
     limit::TRACKS_MAX,
     manifest::{Track, TrackKind},
-    media::{details::TrackDetails, rendition::Rendition, transcript::Transcript},
+    media::{
+        captions::{CAPTIONS_JOB, is_captions},
+        details::TrackDetails,
+        rendition::Rendition,
+        transcript::Transcript,
+    },
 };
 
 use super::{
@@ -59,6 +64,9 @@ impl ApplyContext<'_, '_> {
         asset.has_automatic_job |= is_automatic;
         asset.renditions.values_mut().for_each(|record| record.failure = None);
         asset.wants_transcript &= !renditions.iter().any(|name| Transcript::is_named(name));
+        if let Some(source) = &mut asset.source {
+            source.has_new_captions &= renditions != [CAPTIONS_JOB];
+        }
         self.txn.put::<Assets>(&id, &asset);
 
         self.open_worker_job(id, JobKind::Encode, renditions)
@@ -278,6 +286,10 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::TrackNeeded { track: name.to_owned() });
         }
 
+        // Captions that were removed are not extracted again.
+        if let Some(source) = &mut asset.source {
+            source.has_new_captions &= !is_captions(&asset.tracks[at]);
+        }
         if asset.is_source(name) {
             asset.tracks[at].kind = TrackKind::Hidden;
         } else {
@@ -450,5 +462,8 @@ fn is_essential_track(asset: &AssetRecord, at: usize) -> bool {
 
 /// Whether the asset has all the renditions that the job is to make.
 pub(super) fn has_renditions(asset: &AssetRecord, job: &JobRecord) -> bool {
+    if job.renditions == [CAPTIONS_JOB] {
+        return asset.tracks.iter().any(is_captions);
+    }
     job.renditions.iter().all(|name| asset.tracks.iter().any(|track| track.name == *name))
 }

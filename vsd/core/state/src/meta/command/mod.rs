@@ -28,6 +28,7 @@ use vs_core::{
     layout::{DesiredState, Layout, Scheme},
     manifest::{Track, TrackKind},
     media::{
+        captions::CAPTIONS_JOB,
         details::{TrackDetails, TrackFlag},
         index::IndexPage,
         transcript::Transcript,
@@ -520,6 +521,10 @@ impl Command {
             Self::UploadAmend(amendment) if amendment.redundancy.needs_version_25() => 25,
             Self::RedundancySet { redundancy, .. } if redundancy.needs_version_25() => 25,
             Self::VersionBegin { scheme, .. } if scheme.is_narrow_stripe() => 25,
+            Self::EncodeRequest { renditions, .. } if *renditions == [CAPTIONS_JOB] => 25,
+            _ if self.source().is_some_and(|source| source.has_new_captions) => 25,
+            Self::Piece { command, .. } if command.needs_version_25() => 25,
+            Self::BackupNote(backup) if backup.is_disk_unknown => 25,
             Self::ClusterSizeAccept => 24,
             Self::UploadBegin(begin) if !begin.listing.is_default() => 24,
             Self::BackupNote(backup) if backup.is_on_own_disk => 24,

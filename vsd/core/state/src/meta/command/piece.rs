@@ -12,7 +12,7 @@ use vs_core::{
     running_hash::RunningHash,
 };
 
-use crate::meta::table::renditions::{EncoderId, LeaseId};
+use crate::meta::table::renditions::{EncoderId, LeaseId, RenditionRules};
 
 /// A change of one unfinished rendition.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,6 +63,10 @@ impl PieceCommand {
             | Self::Lost { .. } => 14,
         }
     }
+
+    pub(super) fn needs_version_25(&self) -> bool {
+        matches!(self, Self::Take(request) if !request.rules.is_v1())
+    }
 }
 
 /// A worker asks for a lease on consecutive pieces that nobody has.
@@ -78,6 +82,8 @@ pub struct RunRequest {
     pub job: Option<JobId>,
     /// Leases that end, because their node is gone or would come too late.
     pub replaces: Vec<LeaseId>,
+    #[serde(default, skip_serializing_if = "RenditionRules::is_v1")]
+    pub rules: RenditionRules,
 }
 
 /// The next piece of a lease, whose chunks are on a quorum.

@@ -18,7 +18,7 @@ use vs_core::{
     id::{AssetId, Ballot, Epoch, JobId, NodeId, TierId, UploadId, Version, VideoId},
     layout::Scheme,
     manifest::{LEFT_OUT, ManifestHead, ObjectId, Track, TrackKind},
-    media::{details::Chapter, rendition::Rendition},
+    media::{captions::is_captions, details::Chapter, rendition::Rendition},
 };
 use vs_library::dates::date::RecordedDate;
 
@@ -129,6 +129,10 @@ pub struct SourceInfo {
     /// The date in the tags or the frames. None before command version 24.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub date: Option<RecordedDate>,
+    /// The first video track carries closed captions, and no job was opened for them yet. False before command
+    /// version 25.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_new_captions: bool,
 }
 
 /// One stream of the uploaded file.
@@ -468,6 +472,13 @@ impl AssetRecord {
             && revision < Some(PROBE_REVISION)
     }
 
+    /// Whether a job should be opened that extracts its closed captions.
+    #[must_use]
+    pub fn wants_captions(&self) -> bool {
+        self.source.as_ref().is_some_and(|source| source.has_new_captions)
+            && !self.tracks.iter().any(is_captions)
+    }
+
     /// Returns the original track, if it is rebuilt from the other tracks rather than stored.
     #[must_use]
     pub fn derived_original(&self) -> Option<&Track> {
@@ -729,6 +740,7 @@ mod tests {
                     ..SourceStream::default()
                 }],
                 missing_us: None,
+                has_new_captions: false,
             }),
             tracks: vec![track],
             handoffs: number,

@@ -90,6 +90,9 @@ pub struct KnownBackup {
     /// Whether the backup's folder is on one of the library's own disks.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_on_own_disk: bool,
+    /// Whether it may be, because its disk or one of the library is not identified.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_disk_unknown: bool,
 }
 
 pub(crate) struct Notes;

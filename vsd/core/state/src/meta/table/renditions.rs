@@ -61,6 +61,24 @@ pub struct EncoderId {
     pub fingerprint: u64,
 }
 
+/// How a video rendition is made of its source. All pieces of a draft follow the same rules.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RenditionRules {
+    /// Keeps every frame, and leaves the colours to ffmpeg. Drafts from before command version 25 have these.
+    #[default]
+    V1,
+    /// Keeps at most 60 frames a second, names the colours, and keeps the marks of 360-degree and stereo video.
+    V2,
+}
+
+impl RenditionRules {
+    #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+    pub fn is_v1(&self) -> bool {
+        *self == Self::V1
+    }
+}
+
 /// Numbers of pieces, as sorted ranges that do not touch.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
@@ -108,9 +126,17 @@ pub struct RenditionRecord {
     pub is_finished: bool,
     /// Why the rendition cannot be made.
     pub failure: Option<String>,
+    /// They count only once the rendition [is begun](Self::is_begun).
+    #[serde(default, skip_serializing_if = "RenditionRules::is_v1")]
+    pub rules: RenditionRules,
 }
 
 impl RenditionRecord {
+    /// Whether a worker has had a lease on its pieces.
+    pub fn is_begun(&self) -> bool {
+        self.pieces > 0
+    }
+
     pub fn has_draft(&self) -> bool {
         !self.is_finished && self.stored.count() > 0
     }

@@ -4,6 +4,7 @@
 //! stays, whatever becomes of its video. It belongs to the phone's name, and so also outlasts the phone's password.
 
 use serde::{Deserialize, Serialize};
+use uuid::Uuid;
 use vs_core::{codec, hash::Hash, id::VideoId};
 use vs_library::folder::FolderPath;
 
@@ -102,6 +103,20 @@ pub struct SentFile {
     pub video: VideoId,
     /// False for a duplicate.
     pub has_made_video: bool,
+}
+
+impl SentFile {
+    /// A file without bytes, which has no video. File managers create one before they send its content.
+    #[must_use]
+    pub fn empty(modified_ms: u64, sent_ms: u64) -> Self {
+        let video = VideoId(Uuid::nil());
+        Self { sha256: Hash::of(&[]), bytes: 0, modified_ms, sent_ms, video, has_made_video: false }
+    }
+
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.bytes == 0
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -414,6 +414,10 @@ fn commands_of_all_releases_still_decode() {
         &version_25::recovery_entries(),
         include_bytes!("../golden/commands-v25-recovery.bin"),
     );
+    assert_written_as(
+        &version_25::picture_entries(),
+        include_bytes!("../golden/commands-v25-pictures.bin"),
+    );
 }
 
 #[test]

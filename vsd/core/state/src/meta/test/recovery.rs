@@ -36,6 +36,7 @@ const POSTER: u8 = 2;
 fn backup(place: &str) -> KnownBackup {
     KnownBackup {
         is_on_own_disk: false,
+        is_disk_unknown: false,
         place: place.to_owned(),
         run_ms: Some(1),
         all_read_ms: Some(2),

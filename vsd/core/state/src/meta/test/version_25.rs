@@ -1,30 +1,41 @@
 //! Command version 25: absent facts, uploads that name their exported video, folders for unrated
-//! videos, reports of phones, attempts at a PIN, narrow stripes, targets of audit entries, and missing notifiers.
+//! videos, reports of phones, attempts at a PIN, narrow stripes, targets of audit entries, missing notifiers,
+//! closed captions, the rules of renditions, and backups on unknown disks.
 
 use uuid::Uuid;
 use vs_core::{
     error::ErrorCode,
     hash::Hash,
-    id::{AssetId, Epoch, NodeId},
+    id::{AssetId, Epoch, NodeId, Version},
     layout::Scheme,
+    media::captions::CAPTIONS_JOB,
 };
 use vs_library::{field::Field, folder::FolderPath, naming::VideoFacts};
 
 use super::access::account;
 use crate::{
     meta::{
-        AccessCommand, AccountChanges, Command, CommandEntry, LibraryCommand, UploadBegin,
-        command::{library::SentChange, restore::RestoreCommand},
+        AccessCommand, AccountChanges, Command, CommandEntry, LibraryCommand, PieceCommand,
+        RunRequest, UploadBegin,
+        command::{TrackReplacement, library::SentChange, restore::RestoreCommand},
         table::{
-            AuditEntry, AuditFacts, AuditTarget, Grant, LeaderTerm, SettingName, TlsStage,
-            TokenRecord, ViewerId,
+            AuditEntry, AuditFacts, AuditTarget, Grant, LeaderTerm, Reason, SettingName,
+            SourceInfo, TlsStage, TokenRecord, ViewerId,
+            notes::KnownBackup,
+            renditions::RenditionRules,
             sent::{FileReport, ReportKind, Sender},
             sinks::NotifierKind,
             tokens::WRONG_PINS_PER_HOUR,
             uploads::{Confinement, ListingRules},
         },
     },
-    testing::{TestMeta, begin, code, upgrade::upgraded, video_id},
+    testing::{
+        TestMeta, begin, code,
+        pieces::{PieceAct, act, lease, of_360p, run_request},
+        tracks::{ASSET, accept, refuse, request, with_video},
+        upgrade::upgraded,
+        video_id,
+    },
 };
 
 const LOGIN: Hash = Hash([5; 32]);
@@ -110,9 +121,51 @@ pub(super) fn recovery_entries() -> Vec<CommandEntry> {
     commands.into_iter().map(|command| entry_at(1, command)).collect()
 }
 
+/// The entries of `golden/commands-v25-pictures.bin`.
+pub(super) fn picture_entries() -> Vec<CommandEntry> {
+    let with_captions = TrackReplacement {
+        asset: ASSET,
+        version: Version(2),
+        source: SourceInfo { has_new_captions: true, ..SourceInfo::default() },
+        tracks: Vec::new(),
+        renditions: Vec::new(),
+    };
+    let by_new_rules = RunRequest {
+        lease: lease(0),
+        pieces: 0..1,
+        source: Hash([1; 32]),
+        total: 2,
+        encoder: None,
+        job: None,
+        replaces: Vec::new(),
+        rules: RenditionRules::V2,
+    };
+
+    let commands = [
+        Command::TracksReplace(Box::new(with_captions)),
+        request(ASSET, &[CAPTIONS_JOB], false),
+        of_360p(PieceCommand::Take(by_new_rules)),
+        Command::BackupNote(KnownBackup { is_disk_unknown: true, ..KnownBackup::default() }),
+    ];
+    commands.into_iter().map(|command| entry_at(1, command)).collect()
+}
+
+#[test]
+fn a_draft_is_completed_by_the_rules_that_it_began_with() {
+    let mut meta = with_video();
+    act(&mut meta, "360p", PieceAct::TakeAndPut(0));
+
+    let next = run_request(&meta.asset(ASSET), "360p", 1);
+    let by_new_rules = RunRequest { rules: RenditionRules::V2, ..next.clone() };
+    refuse(&mut meta, of_360p(PieceCommand::Take(by_new_rules)), Reason::PieceMismatch);
+    accept(&mut meta, [of_360p(PieceCommand::Take(next))]);
+}
+
 #[test]
 fn the_new_commands_wait_for_version_25() {
-    let all = [entries(), access_entries(), stripe_entries(), recovery_entries()].concat();
+    let all =
+        [entries(), access_entries(), stripe_entries(), recovery_entries(), picture_entries()]
+            .concat();
     assert!(all.iter().all(|entry| entry.command.version() == 25));
 }
 

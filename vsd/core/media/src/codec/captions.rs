@@ -1,0 +1,169 @@
+//! Finds closed captions in the frames of H.264 and HEVC, where they are SEI messages (ATSC A/53, part 4).
+//!
+//! A frame has pairs of bytes for a CEA-608 decoder. Only the first channel, CC1, is read. When ffmpeg
+//! transcodes MPEG-2, it moves the captions into such messages.
+
+use bytes::Buf;
+use vsd_core_state::stream_format::VideoCodec;
+
+use super::nal::{h264_type, hevc_type, split_at_lengths, unescaped};
+
+const H264_SEI: u8 = 6;
+const HEVC_PREFIX_SEI: u8 = 39;
+const REGISTERED_USER_DATA: usize = 4;
+/// The country, the provider, the identifier and the type of user data that has captions.
+const CAPTION_DATA: &[u8] = b"\xb5\x00\x31GA94\x03";
+/// The last bits of the byte before a pair that is valid and belongs to the first field.
+const VALID_IN_FIRST_FIELD: u8 = 0b100;
+
+/// Two bytes for a CEA-608 decoder, each with its parity bit: a command, or up to two characters.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct CaptionPair(pub [u8; 2]);
+
+impl CaptionPair {
+    /// Clears the screen of CC1.
+    pub(crate) const ERASE_DISPLAY: Self = Self([0x94, 0x2c]);
+
+    fn is_padding(self) -> bool {
+        self.0.map(|byte| byte & 0x7f) == [0, 0]
+    }
+
+    fn is_text(self) -> bool {
+        self.0[0] & 0x7f >= 0x20
+    }
+
+    /// If it chooses how captions appear, whether they roll up from now on.
+    pub(crate) fn selects_roll_up(self) -> Option<bool> {
+        match self.0.map(|byte| byte & 0x7f) {
+            [0x14, 0x25..=0x27] => Some(true),
+            [0x14, 0x20 | 0x29] => Some(false),
+            _ => None,
+        }
+    }
+
+    /// If it is a command, whether it is one for CC1.
+    fn selects_first_channel(self) -> Option<bool> {
+        match self.0[0] & 0x7f {
+            0x10..=0x17 => Some(true),
+            0x18..=0x1f => Some(false),
+            _ => None,
+        }
+    }
+}
+
+/// The pairs of the first field in a frame, without padding. That field has the channels CC1 and CC2.
+#[must_use]
+pub fn pairs_in(codec: VideoCodec, frame: &[u8]) -> Vec<CaptionPair> {
+    let mut pairs = Vec::new();
+    for unit in split_at_lengths(frame) {
+        let header_bytes = match codec {
+            VideoCodec::H264 if h264_type(unit) == H264_SEI => 1,
+            VideoCodec::Hevc if hevc_type(unit) == HEVC_PREFIX_SEI => 2,
+            _ => continue,
+        };
+
+        let messages = unescaped(unit.get(header_bytes..).unwrap_or_default());
+        let mut rest = &messages[..];
+        while let Some((kind, payload)) = take_message(&mut rest) {
+            if kind == REGISTERED_USER_DATA {
+                pairs.extend(pairs_in_user_data(payload));
+            }
+        }
+    }
+    pairs
+}
+
+/// Finds out whether the frames of a track have text in CC1. Many broadcasts carry only padding.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct CaptionDetector {
+    is_first_channel: bool,
+    pub(crate) has_found_text: bool,
+}
+
+impl CaptionDetector {
+    pub(crate) fn push(&mut self, codec: VideoCodec, frame: &[u8]) {
+        for pair in pairs_in(codec, frame) {
+            self.is_first_channel = pair.selects_first_channel().unwrap_or(self.is_first_channel);
+            self.has_found_text |= self.is_first_channel && pair.is_text();
+        }
+    }
+}
+
+/// Removes the pairs of CC2. Text belongs to the channel of the command before it.
+pub(crate) fn keep_first_channel<T>(timed_pairs: &mut Vec<(T, CaptionPair)>) {
+    let mut is_first_channel = true;
+    timed_pairs.retain(|(_, pair)| {
+        is_first_channel = pair.selects_first_channel().unwrap_or(is_first_channel);
+        is_first_channel
+    });
+}
+
+/// The codec of a track of this name, if its frames can carry captions.
+pub(crate) fn codec_with_captions(name: &str) -> Option<VideoCodec> {
+    [VideoCodec::H264, VideoCodec::Hevc].into_iter().find(|codec| codec.name() == name)
+}
+
+/// The type and the payload of the next SEI message (ITU-T H.264, 7.3.2.3.1).
+fn take_message<'a>(rest: &mut &'a [u8]) -> Option<(usize, &'a [u8])> {
+    let kind = take_number(rest)?;
+    let length = take_number(rest)?;
+    Some((kind, rest.split_off(..length)?))
+}
+
+/// A sum of bytes, of which all but the last are 255.
+fn take_number(rest: &mut &[u8]) -> Option<usize> {
+    let mut number = 0;
+    loop {
+        let byte = rest.try_get_u8().ok()?;
+        number += usize::from(byte);
+        if byte < u8::MAX {
+            return Some(number);
+        }
+    }
+}
+
+fn pairs_in_user_data(payload: &[u8]) -> Vec<CaptionPair> {
+    let Some([flags, _reserved, entries @ ..]) = payload.strip_prefix(CAPTION_DATA) else {
+        return Vec::new();
+    };
+
+    let mut pairs = Vec::new();
+    for &[kind, first, second] in entries.as_chunks().0.iter().take(usize::from(flags & 0x1f)) {
+        let pair = CaptionPair([first, second]);
+        if kind & 0b111 == VALID_IN_FIRST_FIELD && !pair.is_padding() {
+            pairs.push(pair);
+        }
+    }
+    pairs
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::codec::nal::join_with_lengths;
+
+    /// Text and padding in the first field, and text in the second one.
+    const ENTRIES: &[u8] = b"\x43\xff\xfcHI\xfc\x80\x80\xfdNO\xff";
+
+    fn frame(unit_header: &[u8]) -> bytes::Bytes {
+        let other_message = b"\x05\x02ab";
+        let length = u8::try_from(CAPTION_DATA.len() + ENTRIES.len()).expect("it is short");
+        let unit =
+            [unit_header, other_message, &[4, length], CAPTION_DATA, ENTRIES, &[0x80]].concat();
+        join_with_lengths([&unit[..], b"\x41picture"])
+    }
+
+    #[test]
+    fn only_the_first_field_is_read() {
+        assert_eq!(pairs_in(VideoCodec::H264, &frame(&[6])), [CaptionPair(*b"HI")]);
+        assert_eq!(pairs_in(VideoCodec::Hevc, &frame(&[39 << 1, 1])), [CaptionPair(*b"HI")]);
+    }
+
+    #[test]
+    fn the_second_channel_is_removed_with_its_text() {
+        let pairs = [[0x94, 0x20], *b"a1", [0x1c, 0x20], *b"b2", [0x94, 0x2f], *b"c1"];
+        let mut timed = Vec::from_iter((0..).zip(pairs.map(CaptionPair)));
+        keep_first_channel(&mut timed);
+        assert_eq!(Vec::from_iter(timed.iter().map(|(at, _)| *at)), [0, 1, 4, 5]);
+    }
+}
