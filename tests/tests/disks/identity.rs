@@ -68,8 +68,9 @@ fn a_pool_is_on_the_disks_of_its_branches() {
     // `ReadWritePaths` mounts its folder once more.
     fs::create_dir(pool.path().join("own")).expect("it is created");
     let script = format!(
-        "mount --bind {0}/own {0}/own && vsctl backup create {0}/own/new",
-        pool.path().display()
+        "mount --bind {0}/own {0}/own && vsctl --endpoint {1} backup create {0}/own/new",
+        pool.path().display(),
+        node.addr()
     );
     node.tools().shell(&format!("unshare --mount sh -c '{script}'")).ok().says(&[SAME_DISK]);
 }
