@@ -124,8 +124,8 @@ check-config:
 
 install: release
 	$(SUDO) install -D -m 755 -t "$(PREFIX)/bin" "$${CARGO_TARGET_DIR:-target}"/release/{vsd,vsctl,vsplay}
-	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man1" man/*.1
-	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man5" man/*.5
+	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man1" man/man1/*
+	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man5" man/man5/*
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/bash-completion/completions" completions/bash/*
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/zsh/site-functions" completions/zsh/*
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/fish/vendor_completions.d" completions/fish/*

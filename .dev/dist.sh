@@ -19,7 +19,7 @@ install -D -m 644 -t "$dist" "$target"/debian/v-stack{,-client}_"${version/-/\~}
 
 # The archive takes only files that git knows, since config/ may also have somebody's tokens.
 install -D -m 755 -t "$dist/$name/bin" --strip "$target"/release/{vsd,vsctl,vsplay}
-git ls-files -z README.md CHANGELOG.md LICENSE .assets completions config man proto/openapi.json '*.LICENSE' |
+git ls-files -z README.md CHANGELOG.md LICENSE completions config man proto/openapi.json '*.LICENSE' |
   xargs -0 cp --parents -t "$dist/$name"
 tar --create --gzip --sort=name --owner=0 --group=0 --remove-files --file "$dist/$name.tar.gz" --directory "$dist" "$name"
 

@@ -15,6 +15,7 @@ use vs_tests::{program, repo};
 /// Widest line of any help text, in characters.
 const HELP_COLUMNS: usize = 80;
 const EXAMPLES_MIN: usize = 2;
+const CONFIG_PAGE: &str = "man/man5/vsd.toml.5";
 
 fn manuals() -> [Manual; 3] {
     [vsd::cli::manual(), vsctl::cli::manual(), vsplay::manual()]
@@ -25,31 +26,25 @@ fn is_fixing() -> bool {
 }
 
 fn folders() -> (PathBuf, PathBuf) {
-    (repo::root().join("man"), repo::root().join("completions"))
+    (repo::root().join("man/man1"), repo::root().join("completions"))
 }
 
 #[test]
 fn man_pages_and_completions_are_what_the_code_says() {
     let (man, completions) = folders();
     if is_fixing() {
-        fs::create_dir_all(&man).expect("a folder");
-        // the guide beside them is written by hand
-        let pages = fs::read_dir(&man)
-            .expect("a readable folder")
-            .flatten()
-            .filter(|entry| entry.path().is_file());
-        pages.for_each(|page| fs::remove_file(page.path()).expect("an old page"));
+        fs::remove_dir_all(&man).expect("the old pages are removed");
         for manual in manuals() {
             docs::generate(&manual, &man, &completions).expect("written");
         }
-        fs::write(man.join("vsd.toml.5"), config_page()).expect("written");
+        fs::write(repo::root().join(CONFIG_PAGE), config_page()).expect("written");
     }
     let mut drift: Vec<String> = Vec::new();
     for manual in manuals() {
         drift.extend(docs::drift(&manual, &man, &completions).expect("readable folders"));
     }
-    if fs::read_to_string(man.join("vsd.toml.5")).ok() != Some(config_page()) {
-        drift.push("man/vsd.toml.5 is not what config/vsd.toml says".to_owned());
+    if repo::text(CONFIG_PAGE) != Some(config_page()) {
+        drift.push(format!("{CONFIG_PAGE} is not what config/vsd.toml says"));
     }
     assert!(drift.is_empty(), "run `make fix`: {drift:#?}");
 }

@@ -41,7 +41,7 @@ const OTHER_LISTINGS: [&str; 23] = [
 /// Finds every `ls` of a noun by its man page.
 fn noun_listings(backup: &str) -> Vec<String> {
     let mut lines = Vec::new();
-    for page in repo::root().join("man").read_dir().expect("the folder is there").flatten() {
+    for page in repo::root().join("man/man1").read_dir().expect("the folder is there").flatten() {
         let name = page.file_name().to_string_lossy().into_owned();
         let Some(noun) = name.strip_prefix("vsctl-").and_then(|rest| rest.strip_suffix("-ls.1"))
         else {
