@@ -231,9 +231,11 @@ pub fn command() -> Command {
         .mut_args(|arg| arg.hide_env(true))
         .mut_args(|arg| {
             // The man page describes an option that `-h` hides only if it has a long help.
-            match arg.get_help().cloned().filter(|_| arg.get_help_heading() == Some(BUFFER)) {
-                Some(help) => arg.long_help(help).hide_short_help(true),
-                None => arg,
+            match arg.get_help().cloned() {
+                Some(help) if arg.get_help_heading() == Some(BUFFER) => {
+                    arg.long_help(help).hide_short_help(true)
+                }
+                _ => arg,
             }
         })
         .mut_arg("stale", |arg| arg.help("Do not ask other nodes for the latest state"))

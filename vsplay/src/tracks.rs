@@ -29,7 +29,8 @@ pub(crate) fn select_tracks(
     selection: &TrackSelection,
 ) -> Result<Tracks, Failure> {
     let video = if selection.video { selection.quality.as_deref() } else { Some("off") };
-    let subs = selection.subs.as_deref().or(Some("off").filter(|_| !selection.shows_forced));
+    let default_subs = if selection.shows_forced { None } else { Some("off") };
+    let subs = selection.subs.as_deref().or(default_subs);
 
     let mut selected = Vec::new();
     let mut alternatives = Vec::new();

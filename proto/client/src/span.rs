@@ -126,7 +126,10 @@ struct Traceparent<H>(H);
 
 impl Extractor for Traceparent<&HeaderMap> {
     fn get(&self, key: &str) -> Option<&str> {
-        self.0.get(key).filter(|_| key == TRACEPARENT)?.to_str().ok()
+        if key != TRACEPARENT {
+            return None;
+        }
+        self.0.get(key)?.to_str().ok()
     }
 
     fn keys(&self) -> Vec<&str> {

@@ -44,7 +44,9 @@ pub fn typed_words(text: &str) -> Vec<String> {
         let mut follows_unspaced = false;
         for word in split(run) {
             let is_unspaced = word.starts_with(is_written_without_spaces);
-            let mut item = items.pop_if(|_| is_unspaced && follows_unspaced).unwrap_or_default();
+            let continues_item = is_unspaced && follows_unspaced;
+            let mut item =
+                if continues_item { items.pop().unwrap_or_default() } else { String::new() };
             push_word(&mut item, word);
             items.push(item);
             follows_unspaced = is_unspaced;

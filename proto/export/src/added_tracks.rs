@@ -17,7 +17,8 @@ impl AddedTracks {
     pub fn of(manifest: &VideoManifest, detail: &v1::VideoDetail) -> Self {
         let lost = lost_tracks(detail);
 
-        let source = detail.source.clone().filter(|_| manifest.track(ORIGINAL_TRACK).is_some());
+        let has_original = manifest.track(ORIGINAL_TRACK).is_some();
+        let source = if has_original { detail.source.clone() } else { None };
         let streams = source.unwrap_or_default().streams;
         let subtitles = streams.iter().filter(|stream| stream.kind == TrackKind::Subtitle.as_str());
         let embedded = subtitles.filter(|stream| !stream.is_left_out());

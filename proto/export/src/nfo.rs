@@ -32,7 +32,10 @@ pub struct NfoFile {
 impl NfoFile {
     /// Returns the NFO file for a video, or `None` if the video's file name already says all that is known about it.
     pub fn of_video(detail: &v1::VideoDetail, video_file: &Path) -> Option<Self> {
-        let video = detail.video.as_ref().filter(|_| is_needed(detail))?;
+        if !is_needed(detail) {
+            return None;
+        }
+        let video = detail.video.as_ref()?;
         let is_episode = video.video_kind() == VideoKind::Episode;
 
         let mut elements = Elements::default();
@@ -40,7 +43,9 @@ impl NfoFile {
         elements.add("showtitle", Some(&video.series));
         elements.add("season", video.season);
         elements.add("episode", video.episode);
-        elements.add("year", video.year.filter(|_| video.video_kind() != VideoKind::Clip));
+        if video.video_kind() != VideoKind::Clip {
+            elements.add("year", video.year);
+        }
         elements.add("edition", Some(&video.edition));
         elements.add("plot", Some(&video.description));
         elements.add_about(detail.about.as_ref());

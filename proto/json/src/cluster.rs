@@ -56,7 +56,8 @@ row! {
         #[serde(rename = "match")]
         match_index: Option<u64> = (leader != Some(member.id)).then_some(member.r#match),
         lag: u64 = member.lag,
-        heartbeat_ms: Option<u64> = member.heartbeat_ms.filter(|_| leader != Some(member.id)),
+        heartbeat_ms: Option<u64> =
+            if leader == Some(member.id) { None } else { member.heartbeat_ms },
     }
 }
 

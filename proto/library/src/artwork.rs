@@ -116,5 +116,8 @@ pub fn series_folder(root: &Path, episode_file: &Path) -> PathBuf {
     let folder = episode_file.parent().unwrap_or(root);
     let name = folder.file_name().unwrap_or_default().to_string_lossy();
     let is_season = folder != root && season_of_folder(&name).is_some();
-    folder.parent().filter(|_| is_season).unwrap_or(folder).to_owned()
+    if is_season && let Some(series) = folder.parent() {
+        return series.to_owned();
+    }
+    folder.to_owned()
 }

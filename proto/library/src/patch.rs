@@ -88,7 +88,7 @@ impl VideoPatch {
             episode,
             year,
             recorded_ms,
-            date: recorded.filter(|_| recorded_ms.is_none()),
+            date: if recorded_ms.is_none() { recorded } else { None },
             about,
             absent,
             ..VideoFacts::default()

@@ -365,7 +365,11 @@ impl v1::EditVideoRequest {
             date,
             absent,
             ..
-        } = self.facts.clone().filter(|_| self.is_new_edit).unwrap_or_default().into();
+        } = match &self.facts {
+            Some(facts) if self.is_new_edit => facts.clone(),
+            _ => Default::default(),
+        }
+        .into();
         let About { genres, directors, cast, rating_tenths, age_rating, set, .. } =
             self.about.clone().unwrap_or_default().into();
         let clear = self.clear.iter().map(|name| Field::parse(name)).collect::<Result<_, _>>()?;

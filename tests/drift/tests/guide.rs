@@ -392,7 +392,12 @@ impl Scene {
             vs_tests::wait::wait_for("the command to begin", || {
                 (begun.exists() || !running.is_alive()).then_some(())
             });
-            (0..20).take_while(|_| running.is_alive()).for_each(|_| thread::sleep(RUNS_ON / 20));
+            for _ in 0..20 {
+                if !running.is_alive() {
+                    break;
+                }
+                thread::sleep(RUNS_ON / 20);
+            }
             if running.is_alive() {
                 let _ = killpg(Pid::from_raw(running.pid().cast_signed()), Signal::SIGTERM);
                 drop(running.wait());

@@ -43,8 +43,10 @@ pub(crate) fn fix_checksums(file: &mut [u8]) {
             continue;
         };
         let length = u32::from_le_bytes(header[LENGTH_AT..].as_chunks().0[0]);
-        let Some(payload) = rest.get(..length as usize).filter(|_| header.starts_with(b"VSJF"))
-        else {
+        if !header.starts_with(b"VSJF") {
+            continue;
+        }
+        let Some(payload) = rest.get(..length as usize) else {
             continue;
         };
 

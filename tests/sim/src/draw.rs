@@ -317,7 +317,12 @@ fn mixed<T: Copy>(
     shape: &Shape,
 ) -> Vec<(Duration, T)> {
     let share = rng.between(100, 900);
-    let mut chosen: Vec<_> = kinds.iter().copied().filter(|_| rng.permille(share)).collect();
+    let mut chosen = Vec::new();
+    for &kind in kinds.iter() {
+        if rng.permille(share) {
+            chosen.push(kind);
+        }
+    }
     chosen.extend(kinds.get(rng.below(kinds.len())));
     drawn(rng, &chosen, count, shape)
 }

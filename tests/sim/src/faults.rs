@@ -57,8 +57,10 @@ impl World {
             .active_machines()
             .iter()
             .position(|active_machines| Some(active_machines.at) == machine);
-        let own = own.filter(|_| rng.permille(700));
-        let aimed = own.map_or(fault, |number| fault.aimed_at(number as u64));
+        let aimed = match own {
+            Some(number) if rng.permille(700) => fault.aimed_at(number as u64),
+            _ => fault,
+        };
         self.later(rng.duration(Duration::ZERO, SOON_MAX), move |world| {
             world.inject_fault(aimed, &mut rng)
         });
@@ -250,14 +252,14 @@ impl World {
         let writing: Vec<_> =
             self.machines().into_iter().filter(|machine| machine.writes()).collect();
         let at = usize::try_from(node % writing.len().max(1) as u64).unwrap_or(0);
-        let machine = match writing.get(at).filter(|_| self.kernel.now() <= until) {
-            Some(machine) => Some(Arc::clone(machine)),
-            None if self.kernel.now() < until => {
+        let machine = match writing.get(at) {
+            Some(machine) if self.kernel.now() <= until => Some(Arc::clone(machine)),
+            _ if self.kernel.now() < until => {
                 let again =
                     move |world: &Arc<Self>| world.crash_once_torn(node, until, down, power, rng);
                 return self.later(TORN_POLL, again);
             }
-            None => self.victim(node),
+            _ => self.victim(node),
         };
         let Some(machine) = machine else { return };
 
@@ -345,9 +347,10 @@ impl World {
         else {
             return;
         };
-        let Some(location) = reader.locate(&key).filter(|_| drives[at].rot(&key).is_none()) else {
+        let Some(location) = reader.locate(&key) else { return };
+        if drives[at].rot(&key).is_some() {
             return;
-        };
+        }
         let disk = drives[at].disk.clone();
         drop(drives);
 

@@ -183,7 +183,7 @@ impl Client {
             None => self.learn(video, machine, known, Consistency::Stale).await,
             learned => learned,
         };
-        learned.filter(|_| asked_by(known) != before)
+        if asked_by(known) == before { None } else { learned }
     }
 
     async fn known_part(

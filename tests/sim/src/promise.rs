@@ -135,7 +135,8 @@ impl Promises {
     pub fn answered(&mut self, video: VideoId, id: OrderId, is_done: bool, at: Duration) {
         let order = self.videos.get_mut(&video).and_then(|history| history.orders.get_mut(id.0));
         if let Some(order) = order {
-            *order = order.filter(|_| is_done).map(|order| Order { ended: Some(at), ..order });
+            *order =
+                if is_done { order.map(|order| Order { ended: Some(at), ..order }) } else { None };
         }
     }
 

@@ -101,7 +101,8 @@ impl Session<'_> {
     pub(crate) async fn close(mut self) {
         let closed = self.of.until_answered(None, &Command::ClientClose { client: self.id }).await;
         if closed.is_some()
-            && let Some(last) = self.last.take().filter(|_| self.rng.permille(AGAIN_PERMILLE))
+            && let Some(last) = self.last.take()
+            && self.rng.permille(AGAIN_PERMILLE)
             && let Some(again) = self.of.until_answered(Some((self.id, self.seq)), &last).await
         {
             con3::answered_when_closed(&self.of.world, &again);

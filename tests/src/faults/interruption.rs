@@ -74,8 +74,8 @@ impl StoredVideos {
         let others: Vec<_> =
             (0..cluster.size()).filter(|at| ![leader, receiver].contains(at)).collect();
         // a different one each time
-        let killed =
-            others.get(self.videos.len() % others.len()).copied().filter(|_| hit.len() < 2);
+        let other = others.get(self.videos.len() % others.len()).copied();
+        let killed = if hit.len() < 2 { other } else { None };
 
         eprintln!("{fault:?} of {target:?}: nodes {hit:?}; {killed:?} is killed too");
         for at in &hit {

@@ -252,7 +252,12 @@ fn damage(cluster: &mut Cluster, rng: &mut Rng, at: usize) {
     cluster.node_mut(at).await_ready();
     let one_in = rng.below(4) + 1;
     let chunks = list_chunks(cluster.node(at));
-    let chosen: Vec<_> = chunks.iter().filter(|_| rng.below(one_in) == 0).collect();
+    let mut chosen = Vec::new();
+    for chunk in &chunks {
+        if rng.below(one_in) == 0 {
+            chosen.push(chunk);
+        }
+    }
     eprintln!("node {at}: {} of {} chunks are damaged", chosen.len(), chunks.len());
     // a chunk that was compacted or collected meanwhile is skipped
     chosen.into_iter().for_each(|chunk| drop(flip_bit(cluster.node(at), chunk)));

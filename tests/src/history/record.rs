@@ -161,9 +161,10 @@ impl History {
             let mut seen: Vec<_> = operations.iter().filter_map(revision_seen).collect();
             seen.sort_unstable();
             seen.dedup();
-            let Some(from) = seen.get(seen.len() / 2).copied().filter(|_| seen.len() > 2) else {
+            if seen.len() <= 2 {
                 return false;
-            };
+            }
+            let from = seen[seen.len() / 2];
             for operation in operations {
                 if let Some(
                     Output::Seen(VideoState { revision, .. }) | Output::Done(Some(revision)),

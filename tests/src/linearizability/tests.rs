@@ -205,7 +205,7 @@ fn atomic_history(rng: &mut Rng, operations: usize, lost_one_in: u64) -> Vec<Vid
             .expect("an unknown outcome is always possible");
 
         let answers =
-            [Output::Done(Some(after.revision).filter(|_| rng.below(2) == 0)), Output::Conflict];
+            [Output::Done((rng.below(2) == 0).then_some(after.revision)), Output::Conflict];
         let reads = [Output::Seen(now.clone()), without_revision(&now)];
         let is_right =
             |output: &Output| VideoModel::step(&now, &operation.input, Some(output)).is_some();
@@ -213,7 +213,7 @@ fn atomic_history(rng: &mut Rng, operations: usize, lost_one_in: u64) -> Vec<Vid
             Input::Read => reads.into_iter().nth(usize::from(rng.below(4) == 0)),
             _ => answers.into_iter().find(is_right),
         };
-        operation.output = answer.filter(|_| !*is_lost);
+        operation.output = if *is_lost { None } else { answer };
         now = after;
     }
 

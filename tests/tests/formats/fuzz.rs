@@ -263,7 +263,9 @@ impl Target {
         let used =
             allocation_counter::measure(|| accepted = catch_unwind(AssertUnwindSafe(run)).ok());
         let allowed = ALLOCATED_BYTES + ALLOCATED_PER_BYTE * input.len() as u64;
-        if let Some(accepted) = accepted.filter(|_| used.bytes_max <= allowed) {
+        if let Some(accepted) = accepted
+            && used.bytes_max <= allowed
+        {
             return accepted;
         }
 
@@ -315,7 +317,7 @@ fn part(segments: u32, chunks: u32) -> Part {
     let misplaced = |no: u32| MisplacedReplica {
         chunk: chunk(no).hash,
         location: NodeId(u64::from(no)),
-        handoff: Some(NodeId(9)).filter(|_| no > 1),
+        handoff: (no > 1).then_some(NodeId(9)),
     };
     Part {
         track: "v0".to_owned(),
@@ -365,8 +367,8 @@ fn head(tracks: u32) -> ManifestHead {
         kind: [TrackKind::Original, TrackKind::Video, TrackKind::Audio, TrackKind::Subtitle]
             [no as usize % 4],
         codec: "opus".to_owned(),
-        language: Some("eng".to_owned()).filter(|_| no > 0),
-        transcoded_from: Some("wmav2".to_owned()).filter(|_| no > 1),
+        language: (no > 0).then(|| "eng".to_owned()),
+        transcoded_from: (no > 1).then(|| "wmav2".to_owned()),
         width: 1920 * no,
         height: 1080,
         fps_milli: 23_976,

@@ -166,8 +166,10 @@ fn many_lives_lose_nothing() {
         variable("VS_LIFE_MINUTES").map(|text| text.parse::<f64>().expect("it is a number"));
     let deadline = minutes.map(|minutes| Instant::now() + Duration::from_secs_f64(minutes * 60.0));
 
-    let next_seed =
-        || lock(&seeds).next().filter(|_| deadline.is_none_or(|at| Instant::now() < at));
+    let next_seed = || {
+        let has_time = deadline.is_none_or(|at| Instant::now() < at);
+        if has_time { lock(&seeds).next() } else { None }
+    };
     let failed_seeds = || {
         Vec::from_iter(
             std::iter::from_fn(next_seed).filter(|seed| catch_unwind(|| live(*seed, 2)).is_err()),

@@ -109,7 +109,7 @@ pub(crate) fn await_job(tools: &Tools, state: &str) -> String {
     poll_slowly(&format!("a job that is {state}"), || {
         let job = jobs(tools, "encode")?.into_iter().next()?;
         assert!(job["state"] != "failed" || state == "failed", "{job}");
-        job["id"].as_str().filter(|_| job["state"] == state).map(str::to_owned)
+        if job["state"] == state { job["id"].as_str().map(str::to_owned) } else { None }
     })
 }
 

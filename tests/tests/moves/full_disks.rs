@@ -280,9 +280,12 @@ fn a_nearly_full_cluster_rebalances_and_drains_a_node_only_if_the_others_have_sp
     let mut library = Library::new(&disks, &tools, &[ERASURE, REPLICATED, ERASURE]);
     // no further than needed: placement is random, and at a mean of 90 % some nodes may refuse an
     // upload
-    (87..=90)
-        .take_while(|_| disks.fill(5) <= 87.0)
-        .for_each(|percent| library.fill(&cluster, percent));
+    for percent in 87..=90 {
+        if disks.fill(5) > 87.0 {
+            break;
+        }
+        library.fill(&cluster, percent);
+    }
     let full = disks.fill(5);
     assert!(full > 87.0, "{full} % is not nearly full");
     let before = layout(&tools).epoch.0;

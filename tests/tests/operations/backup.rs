@@ -342,7 +342,7 @@ fn a_killed_backup_says_what_it_lacks_and_resumes_and_so_does_a_restore() {
     proxy.cut_after(size(&large.path) * 3 / 4);
     let first = start(tools.command("vsctl").args(["backup", "create", "b"]), None);
     wait_for("a part of the large video", || {
-        find(&tools, "b -name '*.part' -size +1M").pop().filter(|_| proxy.is_cut())
+        if proxy.is_cut() { find(&tools, "b -name '*.part' -size +1M").pop() } else { None }
     });
     first.kill();
     proxy.restore();

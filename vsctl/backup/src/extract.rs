@@ -130,7 +130,10 @@ impl Extractor<'_> {
             }
         }
 
-        if let Some(export) = self.export.as_mut().filter(|_| has_media && !self.context.dry_run) {
+        if has_media
+            && !self.context.dry_run
+            && let Some(export) = self.export.as_mut()
+        {
             let sha256 = match record.original() {
                 Some(original) => original.sha256.clone(),
                 None => content_of(&main_path).await?.sha256.to_string(),

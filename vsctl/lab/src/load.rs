@@ -176,14 +176,9 @@ impl LoadGenerator {
             if self.is_over.get() {
                 return;
             }
-            let next = self
-                .oracle
-                .borrow()
-                .videos
-                .get(opened.len())
-                .filter(|_| opened.len() < PLAYED_MAX)
-                .cloned();
-            if let Some(video) = next
+            let next = self.oracle.borrow().videos.get(opened.len()).cloned();
+            if opened.len() < PLAYED_MAX
+                && let Some(video) = next
                 && let Ok(video) = self.open(&video).await
             {
                 opened.push(video);

@@ -24,6 +24,7 @@ pub(crate) async fn play(
     let ended =
         tokio::time::timeout(limit, command.stdin(Stdio::null()).kill_on_drop(true).output()).await;
     let output = ended.map_err(|late| failed(&late))?.map_err(|error| failed(&error))?;
-    let report = serde_json::from_slice(&output.stdout).ok().filter(|_| output.status.success());
+    let report =
+        if output.status.success() { serde_json::from_slice(&output.stdout).ok() } else { None };
     report.ok_or_else(|| failed(&String::from_utf8_lossy(&output.stderr).trim()))
 }

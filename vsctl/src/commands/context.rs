@@ -302,7 +302,7 @@ async fn with_answering_authority(
     file.set(Some(context), "authority", &authority.to_string())?;
 
     // A dry run does not send the token to the new authority's nodes.
-    let token = app.connection.token().filter(|_| !app.dry_run);
+    let token = if app.dry_run { None } else { app.connection.token() };
     app.connector().set_credentials(Credentials::of_client(authority, token.as_ref()));
     match identity(app).await {
         Ok(identity) => file.set(Some(context), "cluster", &identity.cluster_id)?,

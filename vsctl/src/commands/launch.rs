@@ -111,8 +111,10 @@ pub(crate) async fn open(args: OpenArgs, app: &App) -> anyhow::Result<Exit> {
         .into());
     }
     output::item(&app.style, &PAGE, &PageRow::new(&url), |_, _| format!("{url}\n"))?;
-
-    let Some(browser) = browser().filter(|_| app.style.is_for_people() && !app.dry_run) else {
+    if !app.style.is_for_people() || app.dry_run {
+        return Ok(Exit::Ok);
+    }
+    let Some(browser) = browser() else {
         return Ok(Exit::Ok);
     };
     let error = Command::new(&browser).arg(url).exec();

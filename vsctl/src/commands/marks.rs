@@ -177,8 +177,8 @@ pub(super) async fn skip(args: SkipArgs, app: &App) -> anyhow::Result<Exit> {
     app.require(Feature::Playlists, "marks").await?;
 
     let chosen = (args.nothing || !args.kinds.is_empty()).then(|| Skips::from_iter(args.kinds));
-    let request =
-        v1::ChooseSkipsRequest { skips: chosen.clone().filter(|_| !app.dry_run).map(Into::into) };
+    let to_store = if app.dry_run { None } else { chosen.clone() };
+    let request = v1::ChooseSkipsRequest { skips: to_store.map(Into::into) };
     let stored = app.query(request, rpc!(library.choose_skips)).await?;
 
     let row = SkipsRow::new(&chosen.clone().unwrap_or_else(|| stored.into()));

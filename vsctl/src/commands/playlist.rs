@@ -229,7 +229,9 @@ async fn show(name: &str, app: &App) -> anyhow::Result<Exit> {
     let rows: Vec<_> = listed.videos().map(VideoRow::new).collect();
     output::list(&app.style, &EPISODES, &rows, None)?;
 
-    if let Some(playlist) = listed.playlist.filter(|_| app.style.is_plain()) {
+    if app.style.is_plain()
+        && let Some(playlist) = listed.playlist
+    {
         let length = if rows.is_empty() {
             String::new()
         } else {

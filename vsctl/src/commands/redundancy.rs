@@ -161,7 +161,9 @@ async fn fetch_redundancy(
     loop {
         let left = u32::try_from(limit - items.len()).unwrap_or(u32::MAX);
         let page = page(String::new(), left.min(PAGE_ITEMS_MAX), token, app).await?;
-        app.print_staleness(page.age_ms.filter(|_| items.is_empty()));
+        if items.is_empty() {
+            app.print_staleness(page.age_ms);
+        }
         items.extend(page.items);
         token = page.next_page_token;
         if token.is_empty() || items.len() >= limit {

@@ -241,7 +241,9 @@ fn redundancy_lines(redundancy: &Value) -> Vec<String> {
     }
 
     let mut lines = vec![chunks];
-    if let Some(losses) = redundancy["survivable_losses"].as_u64().filter(|_| missing == 0) {
+    if missing == 0
+        && let Some(losses) = redundancy["survivable_losses"].as_u64()
+    {
         lines.push(format!("              {}", vs_json::cluster::survival(losses, 0)));
     }
     if redundancy["note"].is_string() {

@@ -77,7 +77,7 @@ row! {
         metadata_bytes: u64 = sum(status, |node| node.metadata_bytes),
         reserve_bytes: u64 = sum(status, |node| node.reserve_bytes),
         available_bytes: u64 = sum_of_storage(status, |node| {
-            node.disk_room_bytes.filter(|_| node.status() != NodeState::Down).unwrap_or(0)
+            if node.status() == NodeState::Down { 0 } else { node.disk_room_bytes.unwrap_or(0) }
         }),
         disk_bytes: u64 = sum_of_storage(status, |node| node.disk_total_bytes),
         trash_bytes: u64 = space.trash_bytes,
@@ -159,8 +159,8 @@ fn tier_line(tier: &Value, style: &Style) -> String {
 
 /// The loss of which disks or of how many nodes the videos survive, if the row says so.
 pub(super) fn survival_line(row: &Value) -> Option<String> {
-    if let Some(sentence) =
-        row["disk_survival"].as_str().filter(|_| number(row, "videos_at_risk") == 0)
+    if let Some(sentence) = row["disk_survival"].as_str()
+        && number(row, "videos_at_risk") == 0
     {
         return Some(format!("safety    {}", sanitize(sentence)));
     }

@@ -89,7 +89,9 @@ async fn show(consistency: i32, app: &App) -> anyhow::Result<()> {
     let mut answer = app.status_with(consistency).await?;
     answer.nodes.retain(|node| !node.hidden);
     app.print_staleness(answer.age_ms);
-    if let Some(cluster) = answer.cluster.as_ref().filter(|_| app.style.is_on_screen()) {
+    if app.style.is_on_screen()
+        && let Some(cluster) = answer.cluster.as_ref()
+    {
         for node in &mut answer.nodes {
             node.set_status(cluster.shown_status(node));
         }

@@ -218,9 +218,9 @@ async fn add(
 
     let names = added.tracks.join(", ");
     let job = added.job.map(JobId);
-    let exit = match job.filter(|_| wait) {
-        Some(job) => job::exit_code(&job::wait_for_job(job, app).await?, app)?,
-        None => Exit::Ok,
+    let exit = match job {
+        Some(job) if wait => job::exit_code(&job::wait_for_job(job, app).await?, app)?,
+        _ => Exit::Ok,
     };
 
     match job {

@@ -80,9 +80,10 @@ fn parse_within(
     }
 
     // Once the verb is understood, its own error says more. A bare noun that cannot list shows its help.
-    Err(first_error
-        .filter(|_| error.kind() == ErrorKind::InvalidSubcommand)
-        .unwrap_or((error, line)))
+    match first_error {
+        Some(first) if error.kind() == ErrorKind::InvalidSubcommand => Err(first),
+        _ => Err((error, line)),
+    }
 }
 
 /// Lists what a line may mean, the likeliest first.

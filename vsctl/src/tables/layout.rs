@@ -121,9 +121,7 @@ row! {
         ideal_share: f64 = ideal_share,
         share: Option<f64> = stored_share(info, stored),
         /// The share over the ideal one, less 1.
-        pub(crate) deviation: Option<f64> = stored_share(info, stored)
-            .filter(|_| ideal_share > 0.0)
-            .map(|share| share / ideal_share - 1.0),
+        pub(crate) deviation: Option<f64> = deviation(stored_share(info, stored), ideal_share),
         chunks: Option<u64> = info.map(|info| info.chunks),
         chunk_bytes: Option<u64> = info.map(|info| info.chunk_bytes),
         disk_used_bytes: Option<u64> = info.map(|info| info.disk_used_bytes),
@@ -131,8 +129,12 @@ row! {
     }
 }
 
+fn deviation(share: Option<f64>, ideal_share: f64) -> Option<f64> {
+    if ideal_share > 0.0 { Some(share? / ideal_share - 1.0) } else { None }
+}
+
 fn stored_share(info: Option<&v1::NodeInfo>, stored: u64) -> Option<f64> {
-    info.filter(|_| stored > 0).map(|info| share(info.chunk_bytes, stored))
+    if stored > 0 { Some(share(info?.chunk_bytes, stored)) } else { None }
 }
 
 pub(crate) static NODE_BALANCES: Schema = Schema {

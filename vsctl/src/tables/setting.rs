@@ -53,7 +53,8 @@ pub(crate) fn quantity(number: u64, unit: &str) -> String {
 
 /// The values and words of a unit such as `a|b|c`. Other units have none.
 pub(crate) fn choices(unit: &str) -> impl Iterator<Item = (u64, &str)> {
-    (0..).zip(unit.split('|')).filter(|_| unit.contains('|'))
+    let words = if unit.contains('|') { Vec::from_iter(unit.split('|')) } else { Vec::new() };
+    (0..).zip(words)
 }
 
 /// A duration in the largest unit that gives a whole number.

@@ -177,7 +177,9 @@ impl App {
 
     /// Tells how to get the next page of a list, where the format has no place for its token.
     pub fn print_next_page(&self, token: Option<&str>) {
-        if let Some(token) = token.filter(|_| !self.style.is_document()) {
+        if let Some(token) = token
+            && !self.style.is_document()
+        {
             self.ui.message(&format!("more: add `--page-token {token}`, or raise `--limit`"));
         }
     }

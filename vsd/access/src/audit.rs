@@ -50,7 +50,9 @@ fn read_page(
                 continue;
             }
 
-            if let Some((wall_ms, id)) = before.filter(|_| answer.items.len() == limit) {
+            if let Some((wall_ms, id)) = before
+                && answer.items.len() == limit
+            {
                 return Ok(v1::ListAuditResponse {
                     next_page_token: format!("{wall_ms}.{id}"),
                     ..answer

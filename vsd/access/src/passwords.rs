@@ -135,7 +135,10 @@ impl Passwords {
         let counter = if is_right { &self.right } else { &self.wrong };
         counter.fetch_add(1, Relaxed);
 
-        let account = account.filter(|_| is_right).ok_or_else(wrong_password)?;
+        let account = match account {
+            Some(account) if is_right => account,
+            _ => return Err(wrong_password()),
+        };
         lock(&self.failures).by_address.give_back(&from);
         lock(&self.failures).by_account.give_back(&name);
         Ok(account)

@@ -242,7 +242,7 @@ async fn add(
     let now_ms = wall_ms();
     let token = TokenRecord {
         expires_ms: request.lifetime_ms.map(|ms| now_ms.saturating_add(ms)),
-        made_by: maker.map(|maker| maker.token.hash).filter(|_| notes_maker),
+        made_by: if notes_maker { maker.map(|maker| maker.token.hash) } else { None },
         created_ms: now_ms,
         frame_sites,
         ..TokenRecord::new(secret_hash(&request.secret_sha256)?, grant, account, &label)

@@ -175,7 +175,8 @@ impl AccessService {
             NewViewers::Chosen(names) => {
                 let mut staying = present_viewers(&state.view(), &before, names)?;
                 // An editor has to see the video until it has made the edit.
-                let editor = call.caller.holder().filter(|_| !call.caller.controls(&before.access));
+                let editor =
+                    if call.caller.controls(&before.access) { None } else { call.caller.holder() };
                 staying.extend(editor.map(|holder| holder.account.name.clone()));
 
                 let has_more_to_add = staying != *names;

@@ -45,7 +45,7 @@ impl AdminService {
             (records, age_ms)
         };
 
-        let last = records.last().filter(|_| records.len() == limit);
+        let last = if records.len() == limit { records.last() } else { None };
         let next_page_token = last.map(|job| job.id.to_string()).unwrap_or_default();
         let rates = self.progress_of(&records).await.rates;
         let items = records
@@ -95,7 +95,9 @@ impl AdminService {
             return Ok(Vec::new());
         }
 
-        if let Some(node) = job.node.filter(|_| job.kind == JobKind::Remove) {
+        if job.kind == JobKind::Remove
+            && let Some(node) = job.node
+        {
             let mut own = describe_blockers(&uploads_keeping_node(&self.meta, node).await?);
             own.retain(|line| !lines.contains(line));
             lines.extend(own);
@@ -192,7 +194,7 @@ type Rates = BTreeMap<u64, (u64, Option<u64>)>;
 
 /// The job as it is shown. A remove job gets the progress of the drain that it waits for.
 fn with_drain_progress(view: &View<'_>, job: JobRecord) -> Result<JobRecord, Failure> {
-    let after = job.depends_on.filter(|_| job.kind == JobKind::Remove);
+    let after = if job.kind == JobKind::Remove { job.depends_on } else { None };
     let Some(drain) = after.map_or(Ok(None), |after| view.job(after))? else { return Ok(job) };
     let JobRecord { chunks_total, chunks_done, bytes_total, bytes_done, reads_failed, .. } = drain;
     Ok(JobRecord { chunks_total, chunks_done, bytes_total, bytes_done, reads_failed, ..job })
@@ -217,7 +219,8 @@ fn add_hint(failure: Failure, job: JobId) -> Failure {
 }
 
 fn job_to_wire(job: &JobRecord, rates: &Rates) -> v1::Job {
-    let running = job.depends_on.filter(|_| job.kind == JobKind::Remove).unwrap_or(job.id);
+    let running =
+        if job.kind == JobKind::Remove { job.depends_on.unwrap_or(job.id) } else { job.id };
     let rate = rates.get(&running.0).copied().or_else(|| mean_rate(job));
     let line =
         |(at_ms, note): &(u64, JobNote)| v1::JobLine { at_ms: *at_ms, text: note.to_string() };

@@ -182,7 +182,7 @@ fn is_of_player(request: &Request) -> bool {
 
 fn preflight_method(request: &Request) -> Option<&str> {
     let asked = header_text(request.headers(), header::ACCESS_CONTROL_REQUEST_METHOD);
-    asked.filter(|_| request.method() == Method::OPTIONS)
+    if request.method() == Method::OPTIONS { asked } else { None }
 }
 
 fn contains(names: &[String], name: &str) -> bool {

@@ -55,7 +55,8 @@ pub(crate) async fn find(
     // Without words, and in the trash, it is the plain list of `/videos`.
     let list = params.to_query()?;
     let is_ranked = !params.q.trim().is_empty() && !list.filter.wants_trash();
-    let Some(offset) = list.from.offset().filter(|_| is_ranked) else {
+    let ranked_offset = if is_ranked { list.from.offset() } else { None };
+    let Some(offset) = ranked_offset else {
         let page = gateway.library().list(&call.caller, &list, call.consistency).await?;
         return Ok(json(&Matches::new(page.items.iter(), page.next.clone(), "")));
     };

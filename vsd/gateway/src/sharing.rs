@@ -196,7 +196,7 @@ pub(crate) async fn set_viewers(
     };
 
     let plan = gateway.access.set_viewers(&call, request.clone()).await?;
-    if let Some(shortfall) = plan.shortfall.filter(|_| !anyway) {
+    if !anyway && let Some(shortfall) = plan.shortfall {
         let hint = match shortfall.move_to {
             Some(folder) => {
                 format!("move it to `/{folder}` with its own viewers, or send `anyway`")

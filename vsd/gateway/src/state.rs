@@ -209,7 +209,9 @@ impl Gateway {
         let media = Box::pin(self.open_found(found)).await?;
 
         // A title can look like the id of another video.
-        if let Some(miss) = miss.filter(|_| name.parse().ok() == Some(video.id)) {
+        if let Some(miss) = miss
+            && name.parse().ok() == Some(video.id)
+        {
             self.playing.fill(miss, (video, media.clone()));
         }
         Ok(media)

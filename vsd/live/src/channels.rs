@@ -161,7 +161,7 @@ impl LiveService {
         for stream in view.programme(channel, wall_ms())? {
             // Viewers are not kept waiting for a stream that nobody has announced.
             let is_tried_out = stream.is_unplanned && stream.state() == StreamState::Scheduled;
-            if let Some(video) = seen(stream.video)?.filter(|_| !is_tried_out) {
+            if !is_tried_out && let Some(video) = seen(stream.video)? {
                 current = Some(self.status(view, caller, &video, &stream)?);
                 break;
             }

@@ -45,7 +45,7 @@ impl LiveService {
         let mut chat = self.describe_chat(&state.view(), caller, &video)?;
 
         let is_open_stream = chat.stream.as_ref().is_some_and(|stream| stream.state().is_open());
-        if let Some(viewer) = request.viewer.filter(|_| is_open_stream) {
+        if is_open_stream && let Some(viewer) = request.viewer {
             self.hub.presence.note_viewer(video.asset, viewer);
         }
         if chat.may_write || chat.may_moderate {
@@ -79,7 +79,7 @@ impl LiveService {
             mode: mode_to_wire(chat.mode).into(),
             may_write,
             may_moderate,
-            muted: chat.muted.into_iter().filter(|_| may_moderate).collect(),
+            muted: if may_moderate { chat.muted.into_iter().collect() } else { Vec::new() },
             stream: view
                 .stream(video.id)?
                 .map(|stream| self.status(view, caller, video, &stream))
@@ -129,7 +129,7 @@ impl LiveService {
     /// Guests choose their names, so their address has a limit too.
     fn count_message(&self, call: &Call, author: &str) -> Result<(), Failure> {
         let now = self.began.elapsed();
-        let account = call.caller.account().filter(|_| !call.caller.is_guest());
+        let account = if call.caller.is_guest() { None } else { call.caller.account() };
         let address = call.from.map(address_group);
 
         let sender =

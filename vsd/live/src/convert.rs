@@ -168,8 +168,8 @@ impl Converter {
                 Input::Audio(_) => {}
                 Input::Frame(mut frame) => {
                     frame.time_us = frame.time_us.saturating_add(self.first_audio_us.unwrap_or(0));
-                    if let Some(format) =
-                        self.made.as_ref().filter(|_| frame.kind == FrameKind::Key)
+                    if frame.kind == FrameKind::Key
+                        && let Some(format) = self.made.as_ref()
                     {
                         frame.data = self_contained(format, frame.data);
                     }

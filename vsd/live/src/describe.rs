@@ -36,7 +36,7 @@ impl LiveService {
             .map(|publisher| publisher.node)
             .filter(|node| is_recent && self.hub.is_up(*node));
 
-        let owner = view.owner(&video.access)?.filter(|_| caller.has(Scope::Read));
+        let owner = if caller.has(Scope::Read) { view.owner(&video.access)? } else { None };
         let viewers = if stream.is_open() { self.viewers_of(stream) } else { 0 };
         Ok(v1::Stream {
             video: video.id.to_string(),
@@ -53,11 +53,10 @@ impl LiveService {
             created_at_ms: video.created_ms,
             started_at_ms: stream.takes.first().map_or(0, |take| take.origin_ms),
             ended_at_ms: stream.ended_ms.unwrap_or(0),
-            trouble: stream
-                .trouble
-                .clone()
-                .filter(|_| caller.may_change(&video.access))
-                .unwrap_or_default(),
+            trouble: match &stream.trouble {
+                Some(trouble) if caller.may_change(&video.access) => trouble.clone(),
+                _ => String::new(),
+            },
             takes: stream.takes.len() as u64,
             starts_at_ms: stream.schedule.starts_ms.unwrap_or(0),
             on_break: stream.called_break.is_some(),
@@ -109,9 +108,11 @@ impl LiveService {
         });
 
         let is_able = self.has_role() && self.hub.config.node.roles.contains(&Role::Gateway);
-        match able.first().filter(|_| !is_able && self.hub.config.gateway.url.is_empty()) {
-            Some(other) => format!("{}://{}", if has_tls { "https" } else { "http" }, other.addr),
-            None => self.web_address.link_base(call, has_tls).url,
+        match able.first() {
+            Some(other) if !is_able && self.hub.config.gateway.url.is_empty() => {
+                format!("{}://{}", if has_tls { "https" } else { "http" }, other.addr)
+            }
+            _ => self.web_address.link_base(call, has_tls).url,
         }
     }
 
@@ -123,7 +124,7 @@ impl LiveService {
         });
 
         // The name that the caller has used is also right behind a router, but not behind a proxy on loopback.
-        let used = call.host.as_ref().filter(|_| node.listen.ip().is_unspecified());
+        let used = if node.listen.ip().is_unspecified() { call.host.as_ref() } else { None };
         let host = used.map_or_else(|| own_host(&self.hub), |used| used.host().to_owned());
         lock(&self.ports).rtmp_server(&self.hub, &host).into_iter().chain(others).collect()
     }

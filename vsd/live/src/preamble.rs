@@ -45,7 +45,7 @@ impl StreamPreamble {
         }
 
         let Received { video, audio, pictures, .. } = received;
-        let video = video.filter(|_| !pictures.is_empty());
+        let video = if pictures.is_empty() { None } else { video };
         Ok(video.map(|video| Self { format: Format { video, audio }, pictures }))
     }
 

@@ -126,7 +126,9 @@ struct Audio<'a> {
 impl Audio<'_> {
     async fn take(&mut self, frame: Frame) -> Result<Option<Frame>, Failure> {
         let aac = self.format.filter(|format| **format != AudioFormat::Opus);
-        if let Some(aac) = aac.filter(|_| self.converter.is_none()) {
+        if let Some(aac) = aac
+            && self.converter.is_none()
+        {
             if frame.data == silent_frame(aac) {
                 return Ok(None);
             }

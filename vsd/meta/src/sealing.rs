@@ -80,7 +80,7 @@ impl SealingKeys {
         let key = self.all()?.iter().map(StorageKey::new).find(|key| key.id().0 == sealed.key_id);
         let mut bytes = sealed.ciphertext.clone();
         let is_opened = key.is_some_and(|key| key.decrypt(&sealed.salt, sealed.tag, &mut bytes));
-        Ok(String::from_utf8(bytes).ok().filter(|_| is_opened))
+        Ok(if is_opened { String::from_utf8(bytes).ok() } else { None })
     }
 
     fn file_error(&self, error: &io::Error) -> Failure {

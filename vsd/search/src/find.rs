@@ -127,7 +127,8 @@ impl SearchService {
             search.add_with_letters().await?;
         }
         let is_sorted = search.sort_in_catalog(&request.sort).await?;
-        let entries = search.page(wanted, sort.as_ref().filter(|_| !is_sorted)).await?;
+        let page_sort = if is_sorted { None } else { sort.as_ref() };
+        let entries = search.page(wanted, page_sort).await?;
 
         lock(&self.durations).add(began.elapsed());
         self.fallbacks.fetch_add(search.engine.is_err().into(), Relaxed);
@@ -231,8 +232,11 @@ impl Search<'_> {
     /// Reads the catalog with what the caller has watched, which only a listed series needs.
     async fn with_history<T>(&self, read: impl FnOnce(Listings<'_>) -> T) -> Result<T, Failure> {
         let library = &self.service.library;
-        let viewer =
-            self.caller.viewer().filter(|_| self.series_matches != SeriesMatches::Unlisted);
+        let viewer = if self.series_matches == SeriesMatches::Unlisted {
+            None
+        } else {
+            self.caller.viewer()
+        };
         let history = match viewer {
             Some(viewer) => block_in_place(|| library.positions.history(viewer))?,
             None => History::new(),

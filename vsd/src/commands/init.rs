@@ -86,7 +86,9 @@ pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
     let (cluster, node) = create_node(&config, &mode).await?;
 
     let mut done = format!("✓ {} is {node} of cluster {}", root.display(), cluster.short());
-    if let Some(advice) = suggest_mirror(&config).filter(|_| args.join.is_empty()) {
+    if args.join.is_empty()
+        && let Some(advice) = suggest_mirror(&config)
+    {
         done += &format!("\n  a disk failure would lose the videos on that disk: {advice}");
     }
     report(&done, owner.is_some())
@@ -152,13 +154,11 @@ pub(super) async fn rejoin_node(
     let members = members_for_rejoin(config, named, MarkerFile::of(config).as_ref())?;
 
     // If the data directory was lost, the chunk directories say which node this is.
-    let mut data = match owner_of_chunks(config).filter(|_| data_dir::ensure_empty(root).is_ok()) {
-        Some((cluster, node)) => {
+    let mut data = match owner_of_chunks(config) {
+        Some((cluster, node)) if data_dir::ensure_empty(root).is_ok() => {
             DataDir::open(root, InitMode::Member(cluster, node), &config.node.listen.to_string())?
         }
-        None => {
-            data_dir::open_stopped(root, &format!("vsd rejoin, process {}", std::process::id()))?
-        }
+        _ => data_dir::open_stopped(root, &format!("vsd rejoin, process {}", std::process::id()))?,
     };
 
     let previous = data.identity.node;

@@ -69,7 +69,7 @@ pub(super) fn routers(
 
     let is_gateway = config.node.roles.contains(&Role::Gateway);
     let gateway = is_gateway.then(|| Arc::new(Gateway::new(access, operations)));
-    let apps = gateway.clone().filter(|_| config.jellyfin_port().is_some());
+    let apps = if config.jellyfin_port().is_some() { gateway.clone() } else { None };
     let apps = apps.map(|gateway| Arc::new(JellyfinServer::new(config, gateway)));
 
     let scrape = Scrape {

@@ -153,7 +153,8 @@ async fn run_node(
     let timing = timing_from_environment()?;
 
     // Ephemeral nodes and those of `vsd dev` are thrown away, so they get no marker.
-    let marker = MarkerFile::of(config).filter(|_| faults.is_none() && !config.node.ephemeral);
+    let marker =
+        if faults.is_none() && !config.node.ephemeral { MarkerFile::of(config) } else { None };
     let keys = load_keys(&config.storage)?;
     let logins = Arc::new(Logins::new(config)?);
     let mut data = open_data_dir(config, mode, marker.as_ref()).await?;
@@ -568,7 +569,7 @@ fn close_storage(workers: &[MaintenanceWorker], store: &ChunkStore) {
 /// Binds the main port, and on a gateway the others that are configured.
 async fn bind_ports(config: &Config) -> Result<Vec<(Port, TcpListener)>, Failure> {
     let is_gateway = config.node.roles.contains(&Role::Gateway);
-    let web_port = config.gateway.http_listen.parse().ok().filter(|_| is_gateway);
+    let web_port = if is_gateway { config.gateway.http_listen.parse().ok() } else { None };
 
     let mut listeners = Vec::new();
     for (port, addr, flag) in [

@@ -170,13 +170,16 @@ impl Gate {
         // A CORS preflight has no token, so it is never admitted. The gateway answers it all the
         // same, for origins that it allows.
         let is_answered = !is_grpc && response.status().is_success();
-        let error = refusal.filter(|_| !is_answered).or_else(|| error_of(&response));
+        let error =
+            if is_answered { error_of(&response) } else { refusal.or_else(|| error_of(&response)) };
         let outcome = Outcome::of(error, &response);
         self.service_levels.record(kind, outcome, began.elapsed());
 
         // Whoever hears that a change was made can usually find it in the audit log at once.
         let written = entry.write(error.map_or("ok", ErrorCode::name), outcome == Outcome::Refused);
-        if let Some(written) = written.filter(|_| error.is_none()) {
+        if let Some(written) = written
+            && error.is_none()
+        {
             let _ = tokio::time::timeout(AUDIT_WAIT, written).await;
         }
 

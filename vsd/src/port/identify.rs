@@ -59,7 +59,8 @@ impl Connection {
             from = hop.to_canonical();
         }
 
-        let scheme = header_text(headers, "x-forwarded-proto").filter(|_| is_proxy(&self.peer));
+        let scheme =
+            if is_proxy(&self.peer) { header_text(headers, "x-forwarded-proto") } else { None };
         (from, scheme.map_or(self.transport != Transport::Plain, |scheme| scheme == "https"))
     }
 }

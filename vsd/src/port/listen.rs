@@ -164,7 +164,9 @@ async fn serve_connection(
 
     // The limit on connections is for clients, so a node that has proven itself is not counted.
     let is_node = matches!(transport, Transport::Tls(Some(_)));
-    let _counted = counted.filter(|_| !is_node);
+    if is_node {
+        drop(counted);
+    }
 
     let connection = Connection { peer, transport, port, was_open: tls.is_open() };
     let asked = CancellationToken::new();

@@ -189,7 +189,7 @@ impl Pass {
         }
 
         let uri = request.uri().clone();
-        let link = LinkPath::parse(uri.path()).filter(|_| !is_grpc);
+        let link = if is_grpc { None } else { LinkPath::parse(uri.path()) };
         call.link = link.as_ref().map(|link| format!("/s/{}", link.secret));
 
         let path = link.as_ref().map_or_else(|| uri.path().to_owned(), |link| link.resolve(None));
@@ -326,7 +326,9 @@ impl Pass {
             self.check_may_read_chunk(caller, chunk).await?;
         }
 
-        if let Some(credential) = self.credential.filter(|_| self.is_upload()) {
+        if self.is_upload()
+            && let Some(credential) = self.credential
+        {
             let of_token = self.rules.tokens.count_upload(credential.hash())?;
             let of_address = self.rules.addresses.count_upload(self.address)?;
             self.upload_slots = Some((of_token, of_address));

@@ -74,7 +74,10 @@ fn depth_of(path: &str) -> usize {
 
 /// The name of the route, and its need. An RPC has no method.
 pub(super) fn permission_for(method: Option<&str>, path: &str) -> Option<(&'static str, Need)> {
-    let Some(method) = method.filter(|_| !path.starts_with("/chunk/")) else {
+    if path.starts_with("/chunk/") {
+        return find_route(method, path);
+    }
+    let Some(method) = method else {
         return find_route(method, path);
     };
 

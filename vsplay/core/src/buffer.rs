@@ -225,11 +225,10 @@ impl TrackBuffer {
         while self.slots.contains_key(&self.requested) {
             self.requested = self.timeline.next(self.requested);
         }
-
-        let time = self
-            .timeline
-            .start_time(self.requested)
-            .filter(|_| !self.timeline.is_past_end(self.requested))?;
+        if self.timeline.is_past_end(self.requested) {
+            return None;
+        }
+        let time = self.timeline.start_time(self.requested)?;
         (time < horizon).then_some((time, self.requested))
     }
 

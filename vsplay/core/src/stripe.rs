@@ -332,9 +332,9 @@ impl Player {
         }
 
         // Any other member is fetched on behalf of the read.
-        let (chunk_at, key) = match neighbour.filter(|_| !is_new) {
-            Some(neighbour) => (neighbour, BufferKey::Media(neighbour)),
-            None => {
+        let (chunk_at, key) = match neighbour {
+            Some(neighbour) if !is_new => (neighbour, BufferKey::Media(neighbour)),
+            _ => {
                 (missing, BufferKey::Recovery(StripeMember { stripe: at, member: request.member }))
             }
         };

@@ -73,8 +73,11 @@ impl Throughput {
 
     /// Like [`Self::recent_bps`], but none until [`SETTLED`] is reached.
     pub(crate) fn settled_bps(&self) -> Option<f64> {
-        self.recent_bps()
-            .filter(|_| self.total.busy >= SETTLED.busy || self.total.bytes >= SETTLED.bytes)
+        if self.total.busy >= SETTLED.busy || self.total.bytes >= SETTLED.bytes {
+            self.recent_bps()
+        } else {
+            None
+        }
     }
 
     fn recent_sum(&self) -> Bucket {

@@ -60,9 +60,9 @@ impl Player {
             return;
         }
 
-        match self.blocked_on().filter(|_| self.clock.has_started()) {
-            Some(ending) => self.end_after_reload(now, ending, effects),
-            None => self.finish(EndReason::StartTimedOut, effects),
+        match self.blocked_on() {
+            Some(ending) if self.clock.has_started() => self.end_after_reload(now, ending, effects),
+            _ => self.finish(EndReason::StartTimedOut, effects),
         }
     }
 

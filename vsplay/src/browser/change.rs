@@ -207,7 +207,9 @@ async fn share(library: &Library, grant: Grant, undo: &mut Vec<Undo>) -> Result<
         }
         _ => None,
     };
-    if let Some(page) = page.filter(|_| identity.authority.is_empty()) {
+    if let Some(page) = page
+        && identity.authority.is_empty()
+    {
         return Ok(format!(
             "anyone who can reach this library can open {}/{page}",
             identity.web_url

@@ -47,8 +47,8 @@ pub(super) fn draw(
     let has_contents = matches!(row, Row::Folder(_) | Row::Playlist(_) | Row::Group(_))
         || !preview.rows.is_empty();
     let text_rows_min = if has_contents { 2 * TEXT_ROWS_MIN } else { TEXT_ROWS_MIN };
-    let cover =
-        row.cover().filter(|_| pictures.are_drawn() && area.height >= picture_rows + text_rows_min);
+    let shows_cover = pictures.are_drawn() && area.height >= picture_rows + text_rows_min;
+    let cover = if shows_cover { row.cover() } else { None };
     let heights = [Constraint::Length(picture_rows), Constraint::Fill(1)];
     let [picture_area, below] =
         Layout::vertical(heights).spacing(u16::from(picture_rows > 8)).areas(area);
@@ -185,7 +185,7 @@ fn series_facts(series: &v1::Series) -> Vec<String> {
 fn video_facts(video: &v1::Video) -> Vec<String> {
     let mut summary = vec![format_length(video.duration_ms)];
     summary.extend((video.width > 0).then(|| format!("{}×{}", video.width, video.height)));
-    let recorded = recorded_day(video).filter(|_| video.series.is_empty());
+    let recorded = if video.series.is_empty() { recorded_day(video) } else { None };
     summary.extend(video.year.map(|year| year.to_string()).or(recorded));
     let mut facts = vec![summary.join(" · ")];
 

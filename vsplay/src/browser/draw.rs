@@ -166,7 +166,9 @@ fn draw_header(cells: &mut Buffer, area: Rect, state: &State, theme: Theme) {
     Line::from(facts).right_aligned().render(area, cells);
 
     // The banner lies on the rule below the title, so the list does not move when it appears.
-    if let Some(rule) = area.rows().nth(1).filter(|_| !state.banner.is_empty()) {
+    if !state.banner.is_empty()
+        && let Some(rule) = area.rows().nth(1)
+    {
         Span::styled(format!(" ! see `vsctl status`: {} ", sanitize(&state.banner)), theme.warn())
             .render(rule, cells);
     }

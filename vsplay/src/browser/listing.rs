@@ -141,7 +141,7 @@ impl Listing {
 
     /// The marked row, if the screen has room for its details.
     pub(super) fn row_in_details(&self) -> Option<&Row> {
-        self.marked().filter(|_| !self.viewport.details.is_empty())
+        if self.viewport.details.is_empty() { None } else { self.marked() }
     }
 
     pub(super) fn viewport(&self) -> &Viewport {
@@ -172,7 +172,7 @@ impl Listing {
     pub(super) fn take(&mut self, rows: Rows) {
         // The cursor stays on its video while others come and go, so that no key acts on the wrong one.
         let is_same_list = self.freshness != Freshness::OfOtherList;
-        let anchor = self.anchor().filter(|_| is_same_list);
+        let anchor = if is_same_list { self.anchor() } else { None };
         if self.loaded.is_none() {
             self.cursor = rows.start;
         }

@@ -133,7 +133,10 @@ pub(super) async fn preview(library: Library, row: Row, delay: Duration) -> Prev
     if let Row::Playlist(playlist) = &row {
         return Preview { rows: list(Shelf::Playlist, &playlist.id).await, ..Preview::default() };
     }
-    let Some(video) = row.cover().filter(|_| row.is_title()) else { return Preview::default() };
+    if !row.is_title() {
+        return Preview::default();
+    }
+    let Some(video) = row.cover() else { return Preview::default() };
 
     let (detail, mut rows) = tokio::join!(library.describe(video), list(Shelf::Related, video));
     rows.retain(|row| {

@@ -134,7 +134,10 @@ impl ScreenPictures<'_> {
 
     /// Puts a picture into a room, whose cells have to stay blank. Returns whether it is there yet.
     pub(super) fn place(&mut self, video: &str, role: PictureRole, room: Rect, fit: Fit) -> bool {
-        let Some(mode) = self.mode.filter(|_| !room.is_empty()) else { return false };
+        if room.is_empty() {
+            return false;
+        }
+        let Some(mode) = self.mode else { return false };
         let id = (video.to_owned(), role);
         self.asked.push(id.clone());
         let Some(Ok(picture)) = self.posters.known.get_mut(&id) else { return false };

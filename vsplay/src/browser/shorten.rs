@@ -26,7 +26,7 @@ fn shared_words_bytes(a: &str, b: &str) -> usize {
     let pairs = a.char_indices().zip(b.chars());
     let shared = pairs.take_while(|((_, own), other)| own == other).map(|(own, _)| own);
     let last_break = shared.filter(|(_, letter)| [' ', '_', '.', '/'].contains(letter)).last();
-    last_break.filter(|_| a != b).map_or(0, |(at, _)| at + 1)
+    if a == b { 0 } else { last_break.map_or(0, |(at, _)| at + 1) }
 }
 
 #[cfg(test)]

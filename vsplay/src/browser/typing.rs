@@ -5,7 +5,7 @@ use vs_core::limit::TITLE_CHARS_MAX;
 
 /// The letter of a key that was pressed with ctrl.
 pub(super) fn with_control(key: KeyEvent) -> Option<char> {
-    key.code.as_char().filter(|_| key.modifiers.contains(KeyModifiers::CONTROL))
+    if key.modifiers.contains(KeyModifiers::CONTROL) { key.code.as_char() } else { None }
 }
 
 pub(super) fn is_typing(key: KeyEvent) -> bool {

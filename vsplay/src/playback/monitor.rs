@@ -122,7 +122,7 @@ impl Monitor {
         let consensus = match cluster {
             // The state was `age_ms` old when it was sent. Without a leader, the node has asked the voters itself.
             Some((at, state)) => {
-                let sent_ms = state.age_ms.filter(|_| state.leader.is_some());
+                let sent_ms = if state.leader.is_some() { state.age_ms } else { None };
                 let age = at.elapsed() + Duration::from_millis(sent_ms.unwrap_or(0));
                 Consensus { age: Some(age), state: Some(state) }
             }

@@ -186,7 +186,9 @@ impl Library {
         loop {
             let manifest = VideoManifest::load_from(&self.cluster, &id, stale, timeout).await?;
             let stream = manifest.video.stream();
-            if let Some(program) = self.options.player.program().filter(|_| stream.is_open()) {
+            if stream.is_open()
+                && let Some(program) = self.options.player.program()
+            {
                 let failure = Failure::new(
                     ErrorCode::NotSupported,
                     format!("cannot play a live stream through {program}"),
@@ -224,7 +226,10 @@ impl Library {
         };
         let is_live = manifest.video.stream().is_open();
         cluster.add_endpoints(manifest.nodes.values().map(|node| node.addr.clone()));
-        if let Some(age) = manifest.age.filter(|_| self.stale && options.headless) {
+        if self.stale
+            && options.headless
+            && let Some(age) = manifest.age
+        {
             eprintln!("note: stale read, {} old", unit::duration_in_words(age));
         }
 
@@ -261,7 +266,7 @@ impl Library {
         let moment = moment.filter(|moment| *moment < end).or(present);
         let left_at = options.saves_position.then(|| positions::load(manifest.id, &manifest.video));
         let left_at = left_at.flatten().filter(|position| *position < end);
-        let resumed = left_at.filter(|_| options.resumes && moment.is_none());
+        let resumed = if options.resumes && moment.is_none() { left_at } else { None };
         options.settings.start = moment.or(resumed).unwrap_or(options.settings.start);
 
         if let Some(links) = &options.netem {

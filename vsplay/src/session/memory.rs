@@ -32,7 +32,7 @@ pub(super) struct Memory {
 impl Memory {
     /// Notes the audio or the subtitles that the user has asked for by this name.
     pub(super) fn choose(&mut self, tracks: &[Track], kind: TrackKind, name: &str) {
-        let track = find_track(tracks, kind, name).ok().filter(|_| name != SUBTITLES_OFF);
+        let track = if name == SUBTITLES_OFF { None } else { find_track(tracks, kind, name).ok() };
         let language = track.and_then(|at| tracks[at].language_tag()).map(|tag| tag.to_string());
         let chosen = Some(language.clone().unwrap_or_else(|| name.to_owned()));
 

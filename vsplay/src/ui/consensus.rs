@@ -38,10 +38,10 @@ pub(super) fn leader_summary(consensus: &Consensus, theme: Theme) -> Span<'stati
 }
 
 fn stale_age(consensus: &Consensus) -> Option<String> {
-    consensus
-        .age
-        .filter(|_| !consensus.is_fresh())
-        .map(|age| format!("as of {} ago", human_duration(age)))
+    if consensus.is_fresh() {
+        return None;
+    }
+    consensus.age.map(|age| format!("as of {} ago", human_duration(age)))
 }
 
 /// Draws the Raft members and the last election.
@@ -84,8 +84,9 @@ pub(super) fn draw_consensus(cells: &mut Buffer, area: Rect, scene: &Scene, them
             .map(|member| member_row(member, consensus.is_fresh(), has_figures, theme)),
     );
 
-    if let Some(ago_ms) =
-        state.last_election_ms.filter(|_| state.leader.is_some() && consensus.is_fresh())
+    if state.leader.is_some()
+        && consensus.is_fresh()
+        && let Some(ago_ms) = state.last_election_ms
     {
         let seen = match state.elections {
             elections if elections < 2 || !has_figures => String::new(),

@@ -422,19 +422,21 @@ impl Dashboard {
             self.view.is_picture_alone = needs_room && self.why_no_picture(engine).is_none();
         }
 
-        let pane = layout_panes(self.screen, self.view, engine.node_infos().len())
-            .video
-            .filter(|_| self.why_no_picture(engine).is_none());
+        let pane = if self.why_no_picture(engine).is_none() {
+            layout_panes(self.screen, self.view, engine.node_infos().len()).video
+        } else {
+            None
+        };
         let has_subtitles = engine.player.selected_of(TrackKind::Subtitle).is_some();
         let room =
             pane.map(|pane| split_video(pane, has_subtitles).0).filter(|room| !room.is_empty());
 
         // Renditions have the shape of the first track, apart from rounding.
-        let shape = engine
-            .player
-            .selected_of(TrackKind::Video)
-            .filter(|_| !engine.player.adapts_quality())
-            .unwrap_or(0);
+        let shape = if engine.player.adapts_quality() {
+            0
+        } else {
+            engine.player.selected_of(TrackKind::Video).unwrap_or(0)
+        };
         let picture = Picture::from_init(&engine.tracks[shape].init).unwrap_or_default();
         self.picture = room.map(|room| {
             PictureArea::fit(self.mode(), picture, room, cell_pixels().unwrap_or(CELL_PIXELS))
@@ -461,10 +463,8 @@ impl Dashboard {
 
     /// Shows a new frame at once, and the rest when it is due.
     pub(crate) fn show(&mut self, engine: &mut Engine, monitor: &Monitor, frame: Option<Frame>) {
-        let presenter = engine
-            .presenter
-            .as_ref()
-            .filter(|_| engine.player.selected_of(TrackKind::Subtitle).is_some());
+        let has_subtitles = engine.player.selected_of(TrackKind::Subtitle).is_some();
+        let presenter = if has_subtitles { engine.presenter.as_ref() } else { None };
         let subtitles = presenter.map(|presenter| presenter.subtitles.at(engine.player.position()));
 
         let is_first_frame = frame.is_some() && !self.has_frame;
@@ -525,7 +525,10 @@ impl Dashboard {
             snapshot: engine.snapshot(),
             map: engine.player.chunk_map(),
             spilled_bytes: engine.spilled_bytes(),
-            video: self.picture.filter(|_| self.has_frame).map_or_else(text, VideoContent::Picture),
+            video: match self.picture {
+                Some(picture) if self.has_frame => VideoContent::Picture(picture),
+                _ => text(),
+            },
             may_step_down: self.mode == VideoMode::Auto
                 && self
                     .picture

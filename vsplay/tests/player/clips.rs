@@ -32,8 +32,8 @@ fn encode(name: &'static str, height: u32, source: &str) -> TrackData {
     let mut segments: Vec<(Vec<u8>, u64)> = Vec::new();
     for piece in Splitter::default().push(&output.stdout).expect("MP4") {
         let Mp4Piece::Fragment(fragment) = piece else { continue };
-        let (mut bytes, _) =
-            segments.pop_if(|_| fragment.start != FragmentStart::Key).unwrap_or_default();
+        let continued = if fragment.start == FragmentStart::Key { None } else { segments.pop() };
+        let (mut bytes, _) = continued.unwrap_or_default();
         bytes.extend_from_slice(&fragment.bytes);
         segments.push((bytes, fragment.end_us));
     }

@@ -309,11 +309,10 @@ fn build_track(source: &TrackData, scheme: Scheme, chunks: &mut HashMap<String, 
         name: source.name.to_owned(),
         kind: source.kind,
         codec: "h264".to_owned(),
-        language: source
-            .name
-            .split_once('-')
-            .filter(|_| source.kind != TrackKind::Video)
-            .map(|(_, code)| code.to_owned()),
+        language: match source.name.split_once('-') {
+            Some((_, code)) if source.kind != TrackKind::Video => Some(code.to_owned()),
+            _ => None,
+        },
         transcoded_from: None,
         width: source.height * 16 / 9,
         height: source.height,
@@ -415,8 +414,10 @@ async fn chunk(
     Path((asset, hash)): Path<(u64, String)>,
 ) -> Response {
     let fault = *node.fault.lock().expect("not poisoned");
-    let Some(bytes) = node.chunks.get(&hash).filter(|_| asset == ASSET && fault != Fault::Absent)
-    else {
+    if asset != ASSET || fault == Fault::Absent {
+        return StatusCode::NOT_FOUND.into_response();
+    }
+    let Some(bytes) = node.chunks.get(&hash) else {
         return StatusCode::NOT_FOUND.into_response();
     };
 

@@ -167,7 +167,8 @@ fn find_device(block_devices: &Path, attribute: &str, value: &str) -> Option<Pat
 }
 
 fn disks_below(device: &Path) -> BTreeSet<String> {
-    let whole = device.parent().filter(|_| device.join("partition").exists()).unwrap_or(device);
+    let is_partition = device.join("partition").exists();
+    let whole = if is_partition { device.parent().unwrap_or(device) } else { device };
 
     let mut disks = BTreeSet::new();
     for lower in linked_from(&whole.join("slaves")) {

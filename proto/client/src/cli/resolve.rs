@@ -273,7 +273,7 @@ impl ClientConfig {
     pub fn cluster_name(&self) -> Option<&str> {
         let is_overridden =
             matches!(self.endpoints.origin, Origin::Flag(_) | Origin::Environment(_));
-        self.context_name().filter(|_| !is_overridden)
+        if is_overridden { None } else { self.context_name() }
     }
 
     /// A client for the resolved endpoints. It connects on its first call.

@@ -69,11 +69,9 @@ impl Interceptor for CallIdInterceptor {
         if let Some(cluster) = self.connector.expected_cluster() {
             request.metadata_mut().insert(CLUSTER_KEY, cluster.clone());
         }
-        if let Some(token) = self
-            .connector
-            .credentials()
-            .filter(|_| self.uses_tls)
-            .and_then(|tls| tls.authorization.clone())
+        if self.uses_tls
+            && let Some(token) =
+                self.connector.credentials().and_then(|tls| tls.authorization.clone())
         {
             request.metadata_mut().as_mut().insert(hyper::header::AUTHORIZATION, token);
         }

@@ -50,7 +50,10 @@ pub(super) async fn connect_to_any(addrs: &[SocketAddr]) -> io::Result<TcpStream
 pub(super) fn allowed_addrs(mut resolved: Vec<SocketAddr>) -> Result<Vec<SocketAddr>, Failure> {
     let refusal = resolved.iter().find_map(|addr| check_not_link_local(addr.ip()).err());
     resolved.retain(|addr| check_not_link_local(addr.ip()).is_ok());
-    refusal.filter(|_| resolved.is_empty()).map_or(Ok(resolved), Err)
+    match refusal {
+        Some(refusal) if resolved.is_empty() => Err(refusal),
+        _ => Ok(resolved),
+    }
 }
 
 /// # Errors

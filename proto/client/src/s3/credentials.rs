@@ -86,7 +86,7 @@ impl Credentials {
         }
 
         let name = wanted_profile.unwrap_or(DEFAULT_PROFILE);
-        let only = profiles.values().next().filter(|_| profiles.len() == 1);
+        let only = if profiles.len() == 1 { profiles.values().next() } else { None };
         let values = profiles.get(name).or(only).ok_or(format!("it has no profile `{name}`"))?;
         Self::from_values(|name| values.get(name).map(|value| (*value).to_owned()))
             .map_err(|missing| format!("it has no {}", missing.to_ascii_lowercase()))

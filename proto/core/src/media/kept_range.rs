@@ -26,7 +26,7 @@ impl KeptRange {
     /// last messages of a stream are there.
     #[must_use]
     pub fn position_ms(self, uncut_ms: u64) -> Option<u64> {
-        uncut_ms.checked_sub(self.start_ms()).filter(|_| uncut_ms <= self.end_ms())
+        if uncut_ms <= self.end_ms() { uncut_ms.checked_sub(self.start_ms()) } else { None }
     }
 
     /// The chapters of the clip. The one that it begins in starts at once.

@@ -234,7 +234,9 @@ impl MinCostFlow<'_> {
 
             // Another edge of the cycle may have changed the slot.
             let place = self.table.lists[slot].iter().position(|&held| usize::from(held) == holder);
-            if let Some(place) = place.filter(|_| self.can_take(slot, number(candidate))) {
+            if let Some(place) = place
+                && self.can_take(slot, number(candidate))
+            {
                 self.table.assign(slot, place, number(candidate));
                 self.versions[slot] += 1;
                 changed.push(slot);

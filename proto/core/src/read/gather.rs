@@ -126,7 +126,8 @@ pub async fn read_group(
 
     let received: Option<Vec<_>> = wanted.iter().map(|member| members[*member].clone()).collect();
     let corrupt_copies = read.corrupt_copies().to_vec();
-    let members = received.filter(|_| is_complete).ok_or_else(|| {
+    let received = if is_complete { received } else { None };
+    let members = received.ok_or_else(|| {
         let code = if corrupt_copies.is_empty() && !unavailable.is_empty() {
             ErrorCode::Unreachable
         } else {

@@ -201,7 +201,7 @@ impl GroupRead {
         while !self.can_succeed() {
             let wanted =
                 self.wanted.iter().find(|member| self.next_node(**member).is_some()).copied();
-            let other = || self.best_other().filter(|_| !self.is_inconsistent);
+            let other = || if self.is_inconsistent { None } else { self.best_other() };
             let Some(request) = wanted.or_else(other).and_then(|member| self.request(member))
             else {
                 break;
@@ -223,7 +223,10 @@ impl GroupRead {
     fn next_node(&self, member: usize) -> Option<NodeId> {
         let MemberRead { plan, asked_count, pending, is_held } = &self.members[member];
         let allowed = if self.is_last_resort { plan.nodes.len() } else { plan.likely_count };
-        plan.nodes[..allowed].get(*asked_count).filter(|_| pending.is_none() && !is_held).copied()
+        if pending.is_some() || *is_held {
+            return None;
+        }
+        plan.nodes[..allowed].get(*asked_count).copied()
     }
 
     fn request(&mut self, member: usize) -> Option<MemberRequest> {

@@ -102,7 +102,10 @@ fn text_of(line: &str) -> String {
 fn words_of(line: &str, mut start_ms: u64, shown_until_ms: u64) -> Vec<Word> {
     let mut words: Vec<Word> = Vec::new();
     for (nth, piece) in line.split('<').enumerate() {
-        let (tag, raw) = piece.split_once('>').filter(|_| nth > 0).unwrap_or(("", piece));
+        let (tag, raw) = match piece.split_once('>') {
+            Some(tag_and_text) if nth > 0 => tag_and_text,
+            _ => ("", piece),
+        };
         start_ms = time_ms(tag).unwrap_or(start_ms).min(shown_until_ms);
 
         let text = without_markup(raw);

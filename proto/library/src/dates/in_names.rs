@@ -23,8 +23,8 @@ const FOLDERS_MAX: usize = 3;
 pub(super) fn in_file_name(name: &str) -> Option<RecordedDate> {
     // Cameras count their files with four digits, so a year has to begin a title.
     let begins_title = name.contains(' ');
-    day_in(name, DateSource::Name)
-        .or_else(|| leading_period(name, DateSource::Name).filter(|_| begins_title))
+    let day = day_in(name, DateSource::Name);
+    if day.is_none() && begins_title { leading_period(name, DateSource::Name) } else { day }
 }
 
 /// Returns the date of the innermost folder that has one, as in `2019/07/14` or `Photos from 2019`.

@@ -69,10 +69,15 @@ fn in_subtitle_folder(
     let mut known: BTreeSet<_> = found.iter().map(|file| file.path.clone()).collect();
     let own_folder = listing.get(stem).map(|own| list(own)).unwrap_or_default();
     let fits = |name: &str| episode_in(name).is_none_or(|its| episode_in(stem) == Some(its));
-    let shared = listing.iter().take_while(|_| is_only_video).filter(|(name, _)| fits(name));
+    let mut shared = Vec::new();
+    if is_only_video {
+        shared.extend(listing.iter().filter(|(name, _)| fits(name)));
+    }
     for (name, path) in own_folder.iter().chain(shared) {
         let is_new = is_text_subtitles(path) && known.insert(path.clone());
-        if let Some((words, _)) = name.rsplit_once('.').filter(|_| is_new && !name.starts_with('.'))
+        if let Some((words, _)) = name.rsplit_once('.')
+            && is_new
+            && !name.starts_with('.')
         {
             // The title of the video may have a word that is the code of a language.
             let name = SubtitleName::parse_any(words.strip_prefix(stem).unwrap_or(words));
@@ -164,8 +169,8 @@ pub fn first_picture(listing: &Listing, names: &[&str]) -> Option<PathBuf> {
 
 /// Returns the picture that is named after a video, or else that of its folder if the video may have it.
 pub fn poster(stem: &str, beside: &Listing, takes_folders_poster: bool) -> Option<PathBuf> {
-    first_picture(beside, &[&format!("{stem}-poster"), stem])
-        .or_else(|| first_picture(beside, POSTER_NAMES).filter(|_| takes_folders_poster))
+    let own = first_picture(beside, &[&format!("{stem}-poster"), stem]);
+    if own.is_none() && takes_folders_poster { first_picture(beside, POSTER_NAMES) } else { own }
 }
 
 #[cfg(test)]

@@ -65,10 +65,12 @@ fn by_season(stem: &str, folders: &Folders<'_>) -> Option<Episode> {
             let is_last = folders.name.is_none() && plain_words(number.after).is_empty();
             is_last || plain_name(number.before).is_none_or(|show| folders.is_named(&show))
         };
+        if is_camera_name(stem) {
+            return None;
+        }
         let Marked { before, marker, after } = find(stem, markers::bare_episodes)
             .filter(|number| is_leading(number) && find(stem, markers::date).is_none())
-            .or_else(|| find(stem, markers::named_episodes))
-            .filter(|_| !is_camera_name(stem))?;
+            .or_else(|| find(stem, markers::named_episodes))?;
         Some(Marked { before, marker: (season, marker), after })
     };
     let found = find(stem, markers::season_and_episodes)
@@ -98,7 +100,10 @@ fn dated(stem: &str, folders: &Folders<'_>) -> Option<Episode> {
         || (before.ends_with(" - ") && after.starts_with(" - "))
         || folders.is_named(&own_show);
     let is_episode = folders.season.is_some() || (!own_show.is_empty() && is_named_like_episode);
-    let show = folders.show(before).filter(|_| is_episode)?;
+    if !is_episode {
+        return None;
+    }
+    let show = folders.show(before)?;
     Some(Episode { show: Some(show), numbering: Numbering::ByDate(marker), name })
 }
 
@@ -120,7 +125,11 @@ fn absolute(stem: &str, folders: &Folders<'_>) -> Option<Episode> {
         .filter(Candidate::is_named_episode)
         .or_else(|| numbers().find(Candidate::is_episode_after_dash))
         .or_else(|| {
-            find(stem, markers::counted_episode).filter(|_| has_source(stem)).map(candidate)
+            if has_source(stem) {
+                find(stem, markers::counted_episode).map(candidate)
+            } else {
+                None
+            }
         })
         .or_else(|| numbers().find(Candidate::is_bare_episode))?;
 
@@ -150,7 +159,10 @@ impl Candidate<'_> {
     /// `Coast - 07`.
     fn is_episode_after_dash(&self) -> bool {
         let before = self.found.before.trim_end_matches([' ', '.', '_']);
-        let Some(show) = before.strip_suffix('-').filter(|_| before != self.found.before) else {
+        if before == self.found.before {
+            return false;
+        }
+        let Some(show) = before.strip_suffix('-') else {
             return false;
         };
 

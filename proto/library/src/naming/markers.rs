@@ -133,7 +133,11 @@ fn season_and_episode(text: &str) -> Read<'_, (u32, u32)> {
         let rest = rest.trim_start_matches(|c| SEPARATORS.contains(&c) || c == ',' || c == '(');
         let after_x = || {
             let rest = rest.strip_prefix(['x', 'X'])?;
-            episode(rest).or_else(|| number(rest, 1..=3).filter(|_| !is_codec(rest)))
+            if is_codec(rest) {
+                episode(rest)
+            } else {
+                episode(rest).or_else(|| number(rest, 1..=3))
+            }
         };
         let (episode, rest) = episode(rest).or_else(after_x)?;
         return Some(((season, episode), rest));
@@ -160,10 +164,11 @@ fn is_codec(digits: &str) -> bool {
 
 /// A season and an episode with other words between them: `Temporada 4 [HDTV][Cap.408]`.
 pub(super) fn season_and_later_episodes(text: &str) -> Read<'_, (u32, Episodes)> {
-    let by_word = season(text).filter(|_| !is_lettered(text));
+    let by_word = if is_lettered(text) { None } else { season(text) };
     let (season, rest) = by_word.or_else(|| numbered(text, SHORT_SEASON_WORDS))?;
     let found = find(rest, |text| {
-        episode(text).filter(|_| !is_lettered(text)).or_else(|| numbered(text, SHORT_EPISODE_WORDS))
+        let by_word = if is_lettered(text) { None } else { episode(text) };
+        by_word.or_else(|| numbered(text, SHORT_EPISODE_WORDS))
     })?;
 
     let first = if found.marker / 100 == season { found.marker % 100 } else { found.marker };

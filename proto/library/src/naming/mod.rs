@@ -97,9 +97,9 @@ impl StoredNames<'_> {
         }
 
         let better_title = naming.take(recognised);
-        naming.title = match better_title.filter(|_| !naming.is_title_set) {
-            Some(title) => title.chars().take(TITLE_CHARS_MAX).collect(),
-            None => self.title.to_owned(),
+        naming.title = match better_title {
+            Some(title) if !naming.is_title_set => title.chars().take(TITLE_CHARS_MAX).collect(),
+            _ => self.title.to_owned(),
         };
 
         if naming.kind == VideoKind::Extra {
@@ -130,7 +130,8 @@ impl StoredNames<'_> {
         }
 
         // An extra in a folder of extras has a last word that its own name has not.
-        let own = naming.title.rsplit_once(" - ").filter(|_| naming.kind == VideoKind::Extra);
+        let own =
+            if naming.kind == VideoKind::Extra { naming.title.rsplit_once(" - ") } else { None };
         let needed = words(own.map_or(&naming.title, |(own, _)| own));
         let folder = self.facts.source_folder.as_ref().unwrap_or(self.folder);
         let allowed = words(&format!("{} {folder} {}", naming.title, self.stem()));

@@ -95,7 +95,8 @@ impl Recognised {
             }
             Work::Episode(Episode { show: Some(show), .. }) => show.clone(),
             Work::Film(film) if folder_sort.is_none() || !is_home_known => film.name.clone(),
-            _ => folders.name.clone().filter(|_| is_home_known || folder_sort.is_some())?,
+            _ if is_home_known || folder_sort.is_some() => folders.name.clone()?,
+            _ => return None,
         };
 
         let own = work.title().unwrap_or_else(|| plain_words(rest));
@@ -164,11 +165,12 @@ fn work_of(folder: &FolderPath, stem: &str) -> (Work, Option<Part>) {
     let is_whole = film.is_some()
         || has_release_tag(stem)
         || (own_name.is_none() && !stem.ends_with(|c: char| c.is_ascii_digit()));
-    let Some(part) = own_part.or(folders.part.filter(|_| is_whole)) else {
+    let part_of_folder = if is_whole { folders.part } else { None };
+    let Some(part) = own_part.or(part_of_folder) else {
         return (film.map_or(Work::Unknown, Work::Film), None);
     };
 
-    let of_folder = || Film::of_name(folders.named).filter(|_| own_name.is_none());
+    let of_folder = || if own_name.is_none() { Film::of_name(folders.named) } else { None };
     match (film.or_else(of_folder), own_name.or(folders.name)) {
         (Some(film), _) => (Work::Film(film), Some(part)),
         (None, Some(name)) => (Work::Parted(name), Some(part)),
@@ -202,6 +204,9 @@ fn of_scrambled(folder: &FolderPath, stem: &str, own: Option<&Film>) -> Option<W
         && stem.contains(|c: char| c.is_ascii_digit())
         && find(stem, markers::date).is_none();
     let is_of_film = has_source(release) && markers::season_of_folder(release).is_none();
-    let film = Film::of_name(release).filter(|_| is_of_film);
-    film.filter(|_| is_shortened || is_random).map(Work::Film)
+    if is_of_film && (is_shortened || is_random) {
+        Film::of_name(release).map(Work::Film)
+    } else {
+        None
+    }
 }

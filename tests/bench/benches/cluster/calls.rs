@@ -130,7 +130,7 @@ fn show(
             unit,
             ours: &ours,
             peer: theirs.as_ref().map(|(name, figures)| (*name, figures)),
-            target: target.filter(|_| nth == 0 && peer.is_some()),
+            target: if nth == 0 && peer.is_some() { target } else { None },
         });
     }
 }

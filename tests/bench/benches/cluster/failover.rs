@@ -51,7 +51,7 @@ fn measure_failovers(
     for nth in 0..own_times {
         ours.push(lab.runtime.block_on(write_outage_ms(vsd, signal))?);
         let is_due = (nth + 1) * peer_times / own_times > nth * peer_times / own_times;
-        if let Some(etcd) = etcd.as_deref_mut().filter(|_| is_due) {
+        if is_due && let Some(etcd) = etcd.as_deref_mut() {
             peer.push(lab.runtime.block_on(write_outage_ms(etcd, signal))?);
         }
     }

@@ -73,7 +73,7 @@ fn show(table: &mut Table, figure: &Figure, row: &MeasuredRow) {
     let peer_figures = row.peer_figures.clone().map(Samples::from_iter);
     let peer = row.peer.as_deref().zip(peer_figures.as_ref());
     let needs_peer = matches!(figure.aim, Target::AtLeast(_) | Target::AtMost(_));
-    let target = Some(figure.aim).filter(|_| peer.is_some() || !needs_peer);
+    let target = (peer.is_some() || !needs_peer).then_some(figure.aim);
     table.row(&Row { what: &row.what, unit: &row.unit, ours: &samples_of(row), peer, target });
 }
 

@@ -174,7 +174,10 @@ fn await_moved(
 
         let now = status(nodes)?;
         let is_placed = now["epoch"].as_u64() > epoch && now["oldest_epoch"] == now["epoch"];
-        if let Some(first) = first.filter(|_| is_placed && now["assets_behind"] == 0) {
+        if let Some(first) = first
+            && is_placed
+            && now["assets_behind"] == 0
+        {
             return Ok((first, last.0));
         }
 

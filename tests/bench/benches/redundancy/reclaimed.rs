@@ -59,7 +59,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
 
         let coded_bytes = || {
             let is_coded = nodes.tools.vsctl(&["show", &id])?["scheme"] == CODED;
-            Ok(Some(nodes.tools.video(&id)?.physical_bytes).filter(|_| is_coded))
+            Ok(is_coded.then_some(nodes.tools.video(&id)?.physical_bytes))
         };
         measure_reclaim(
             &nodes,

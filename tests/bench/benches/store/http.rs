@@ -96,8 +96,8 @@ fn compare(
         unit: "MB/s",
         ours: &row.0,
         peer: row.1.as_ref().map(|peer| ("nginx, sendfile", peer)),
-        target: Some(Target::AtLeast(THROUGHPUT_TIMES_MIN))
-            .filter(|_| in_flight == IN_FLIGHT_MAIN && row.1.is_some()),
+        target: (in_flight == IN_FLIGHT_MAIN && row.1.is_some())
+            .then_some(Target::AtLeast(THROUGHPUT_TIMES_MIN)),
     });
     table.row(&Row {
         what: &cores,

@@ -49,7 +49,7 @@ pub(crate) fn opened(
         let now = world.kernel.now();
         // if it was written again meanwhile, it is hidden from now
         let since = |key: &ChunkKey| {
-            drive.hidden.get(key).copied().filter(|_| !before.contains(key)).unwrap_or(now)
+            if before.contains(key) { now } else { drive.hidden.get(key).copied().unwrap_or(now) }
         };
         drive.hidden = gone.iter().map(|key| (*key, since(key))).collect();
         return;

@@ -23,8 +23,12 @@ pub(crate) fn acknowledged(world: &World, machine: &Machine, key: &ChunkKey) {
 
 /// Lists the chunks that the reconciler is not done with.
 pub(crate) fn unsettled(world: &World) -> Vec<String> {
+    if !world.shape().is_mirrored {
+        return Vec::new();
+    }
+
     let mut found = Vec::new();
-    for machine in world.active_machines().iter().filter(|_| world.shape().is_mirrored) {
+    for machine in world.active_machines() {
         let drives = machine.drives();
         let readers = drives.iter().flat_map(|drive| &drive.reader);
         let keys: BTreeSet<_> =

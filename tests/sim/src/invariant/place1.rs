@@ -35,16 +35,14 @@ pub(crate) fn part_named(
 ) {
     with_view(after, |view| {
         let (Ok(Some(record)), Ok(part)) = (view.asset(asset), Part::decode(part)) else { return };
-        let is_current = record.version == version;
-        if let Some(what) = miscounted(&view, &record).filter(|_| is_current) {
+        if record.version != version {
+            return;
+        }
+        if let Some(what) = miscounted(&view, &record) {
             world.violated("PLACE-1", what);
         }
 
-        let Some(layout) =
-            view.layout(record.placement_epoch).ok().flatten().filter(|_| is_current)
-        else {
-            return;
-        };
+        let Ok(Some(layout)) = view.layout(record.placement_epoch) else { return };
 
         let groups: Vec<_> = part.groups(asset, record.scheme).collect();
         let all: Vec<_> =

@@ -59,8 +59,8 @@ impl Node {
     async fn housekeep(&self) {
         // not at once, so that videos are stored by both command versions
         let step = next_upgrade_step(&**self.replica().tables()).ok().flatten();
-        if let Some(step) =
-            step.filter(|_| self.now().as_secs() >= self.world.seed() % UPGRADE_DELAY_S_MAX)
+        if let Some(step) = step
+            && self.now().as_secs() >= self.world.seed() % UPGRADE_DELAY_S_MAX
         {
             let _ = self.propose(step).await;
         }

@@ -205,9 +205,11 @@ impl Node {
         while kept.replica.applied() < index {
             let next = kept.replica.applied() + 1;
             let Some(entry) = self.world.log.entry(next) else { break };
-            match self.world.log.change(next).filter(|_| self.machine.at >= APPLYING_MACHINES_MAX) {
-                Some(change) => kept.replica.copy(&change),
-                None => drop(kept.replica.apply(&entry)),
+            match self.world.log.change(next) {
+                Some(change) if self.machine.at >= APPLYING_MACHINES_MAX => {
+                    kept.replica.copy(&change)
+                }
+                _ => drop(kept.replica.apply(&entry)),
             }
             let digest = kept.replica.digest();
             crate::invariant::con2::applied(&self.world, self.id, next, digest);

@@ -202,7 +202,9 @@ impl Node {
 
         let stage = lock(&self.upload_stages).get(&upload).copied();
         let mut state = UploadState::of(&state.view(), &record, stage)?;
-        if let Some(mut journal) = self.journal().filter(|_| state.is_stored()) {
+        if state.is_stored()
+            && let Some(mut journal) = self.journal()
+        {
             state =
                 state.as_reported(journal.flush_urgent(&self.replica(), &self.world.log).is_ok());
             if state.is_stored() {

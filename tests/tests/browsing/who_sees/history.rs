@@ -262,7 +262,13 @@ impl World {
     }
 
     fn some_of<'a>(&mut self, names: impl IntoIterator<Item = &'a str>) -> Names {
-        names.into_iter().filter(|_| self.below(5) < 2).map(str::to_owned).collect()
+        let mut chosen = Vec::new();
+        for name in names {
+            if self.below(5) < 2 {
+                chosen.push(name.to_owned());
+            }
+        }
+        Names::from_iter(chosen)
     }
 
     fn folder(&mut self) -> String {

@@ -318,7 +318,10 @@ fn a_kill_at_any_moment_neither_loses_nor_doubles_a_video() {
     let args = [&site.put_feed(&all), "--work-dir", &work_dir.display().to_string()];
 
     // Each run is killed a little later after it has begun a download than the one before.
-    for delay_ms in (0..).step_by(45).take_while(|_| titles(tools, &[]).len() < all.len() - 1) {
+    for delay_ms in (0..).step_by(45) {
+        if titles(tools, &[]).len() >= all.len() - 1 {
+            break;
+        }
         let requests = lock(&site.requests).len();
         let mut running = program::start(&mut import_command(tools, &args), None);
         let is_downloading = || {

@@ -195,7 +195,8 @@ impl<'a> Copier<'a> {
                 }
             }
 
-            for file in record.files.iter().filter(|_| !self.copied.contains(&id)) {
+            let older_files = if self.copied.contains(&id) { &[] } else { record.files.as_slice() };
+            for file in older_files {
                 if !self.is_readable(file).await? && damaged.insert(id) {
                     warn("one of its files is damaged and cannot be replaced from the library");
                 }
@@ -246,7 +247,9 @@ impl<'a> Copier<'a> {
 
         let detail = std::mem::take(&mut copy.detail);
         let outcome = self.write_record(copy, known).await?;
-        if let Some(record) = self.backup.records.get(&id).filter(|_| !self.context.dry_run) {
+        if !self.context.dry_run
+            && let Some(record) = self.backup.records.get(&id)
+        {
             media_centre::write_beside(&self.backup, record, &manifest, &detail).await?;
         }
         Ok(outcome)

@@ -88,7 +88,7 @@ pub(crate) async fn check_not_rolled_back(
     cluster: &str,
     context: &Context,
 ) -> Result<Option<LogPosition>, Failure> {
-    let recorded = backup.header.position.filter(|_| backup.header.cluster == cluster);
+    let recorded = if backup.header.cluster == cluster { backup.header.position } else { None };
     let request = v1::CheckBackupPositionRequest {
         place: backup.medium.place.clone(),
         recorded: recorded.and_then(LogPosition::verified),

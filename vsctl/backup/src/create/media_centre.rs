@@ -22,7 +22,10 @@ pub(crate) async fn write_beside(
     detail: &v1::VideoDetail,
 ) -> Result<(), Failure> {
     let main = record.files.first().filter(|file| file.is_named_by_title() && !file.is_sidecar);
-    let Some(main) = main.filter(|_| !backup.medium.is_bucket()) else { return Ok(()) };
+    let Some(main) = main else { return Ok(()) };
+    if backup.medium.is_bucket() {
+        return Ok(());
+    }
     let video_file = backup.root.join(&main.path);
 
     match NfoFile::of_video(detail, &video_file) {

@@ -67,7 +67,9 @@ pub async fn open_locked(
 
     // Only a caller who sees every video may ask for the settings, so anybody else is refused here.
     fetch_settings(context).await?;
-    if let Some(folder) = options.place.as_folder().filter(|_| !options.new) {
+    if !options.new
+        && let Some(folder) = options.place.as_folder()
+    {
         guards::check_not_gone(&folder, &BackupRegistration::fetch(&folder.place, context).await?)?;
     }
     options.place.open_to_write(options.sse, context).await

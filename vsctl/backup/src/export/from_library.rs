@@ -371,8 +371,8 @@ async fn shown_folder_viewers(context: &Context) -> Result<Vec<FolderViewers>, F
     let mut unread = vec![v1::Folder::default()];
     while let Some(parent) = unread.pop() {
         for folder in browse_all(Shelf::Subfolders, &parent.path, context).await?.folders() {
-            if let Some(viewers) =
-                folder.viewers.clone().filter(|_| folder.viewers != parent.viewers)
+            if folder.viewers != parent.viewers
+                && let Some(viewers) = folder.viewers.clone()
             {
                 rules.push(
                     v1::SavedFolderViewers {

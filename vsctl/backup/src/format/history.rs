@@ -78,7 +78,7 @@ impl History {
     /// earlier record held until just before it was replaced.
     fn runs_by_records(&self, backup: &Backup) -> Vec<Run> {
         let replaced = self.earlier.values().flatten().map(|it| it.until_ms.saturating_sub(1_000));
-        let last = backup.header.last_run.as_ref().filter(|_| !backup.records.is_empty());
+        let last = if backup.records.is_empty() { None } else { backup.header.last_run.as_ref() };
         let last_ms = last.map(|run| self.runs.next_time_ms(run.began_at_ms));
         let is_complete = last.is_some_and(|run| run.has_ended && run.missing.is_empty());
 

@@ -68,7 +68,7 @@ impl ResetPlan {
             steps.push(ResetStep::SetViewers(None));
         }
 
-        let mut narrowed_viewers = viewers.clone().filter(|_| narrows);
+        let mut narrowed_viewers = if narrows { viewers.clone() } else { None };
         if let Some((narrowed, present)) = narrowed_viewers.as_mut().zip(present) {
             narrowed.retain(|name| present.contains(name));
         }
@@ -120,7 +120,10 @@ fn other_facts(
     video: &v1::Video,
     version: u32,
 ) -> (Option<VideoFacts>, Vec<Field>) {
-    let Some(settings) = video.settings.as_ref().filter(|_| Feature::Kinds.is_in(version)) else {
+    if !Feature::Kinds.is_in(version) {
+        return (None, Vec::new());
+    }
+    let Some(settings) = video.settings.as_ref() else {
         return (None, Vec::new());
     };
     let present = settings.video_facts();
@@ -128,7 +131,7 @@ fn other_facts(
     let mut wanted = VideoFacts {
         is_title_set: false,
         source_folder: None,
-        marks: own.facts.marks.clone().filter(|_| Feature::Playlists.is_in(version)),
+        marks: if Feature::Playlists.is_in(version) { own.facts.marks.clone() } else { None },
         ..own.facts.known.clone().before_channels()
     };
 

@@ -76,7 +76,11 @@ pub(crate) async fn add_missing(
             "! {title}: to get its artwork, restore again after the upgrade has finished"
         ));
     }
-    for file in missing.iter().filter(|_| !context.dry_run) {
+    if context.dry_run {
+        return Ok(!missing.is_empty());
+    }
+
+    for file in &missing {
         let sidecar = Some(read(backup, file).await?);
         add(v1::AddTrackRequest { video: video.clone(), sidecar, ..Default::default() }, context)
             .await?;

@@ -64,7 +64,10 @@ pub fn read(backup: &Backup) -> Result<Vec<SavedChannel>, Failure> {
 
 /// Returns `None` if the file is missing or damaged.
 pub(crate) fn saved_ids(backup: &Backup) -> Option<v1::IdList> {
-    let rows = read(backup).ok().filter(|_| backup.has_own(FILE))?;
+    if !backup.has_own(FILE) {
+        return None;
+    }
+    let rows = read(backup).ok()?;
     Some(v1::IdList { ids: rows.into_iter().map(|row| row.id).collect() })
 }
 

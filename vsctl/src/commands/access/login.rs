@@ -115,7 +115,7 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
         None => {
             let token = given_or_asked_token(app).await?;
             // The authority that the context has pinned counts only for the same cluster.
-            let pinned = known.authority.filter(|_| known.cluster == Some(token.cluster));
+            let pinned = if known.cluster == Some(token.cluster) { known.authority } else { None };
             let token =
                 Token { authority: args.authority.or(pinned).unwrap_or(token.authority), ..token };
             app.connector().set_credentials(Credentials::of_client(token.authority, Some(&token)));

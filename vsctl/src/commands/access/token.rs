@@ -228,7 +228,9 @@ pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Res
     for notice in &info.notices {
         app.ui.message(&format!("! {}", sanitize(notice)));
     }
-    if let Some(link) = link.filter(|_| !app.dry_run) {
+    if let Some(link) = link
+        && !app.dry_run
+    {
         if !identity.web_warning.is_empty() {
             app.ui.message(&format!("! {}", sanitize(&identity.web_warning)));
         }

@@ -99,7 +99,8 @@ pub(crate) async fn run(args: ViewersArgs, app: &App) -> anyhow::Result<Exit> {
         offer_to_close(&video.id, args.close_all, &related, app).await?;
     }
 
-    let followers = related.videos.into_iter().filter(|_| related.are_meant).map(|video| video.id);
+    let followers = if related.are_meant { related.videos } else { Vec::new() };
+    let followers = followers.into_iter().map(|video| video.id);
     seen_by::print_for_videos(&Vec::from_iter(followers.chain([video.id])), app).await;
     Ok(Exit::Ok)
 }
@@ -186,7 +187,9 @@ async fn settle(
         ..request.clone()
     });
 
-    if let Some(offer) = offer.as_ref().filter(|_| app.ui.asks()) {
+    if app.ui.asks()
+        && let Some(offer) = offer.as_ref()
+    {
         let folder = offer.move_to.as_deref().unwrap_or_default();
         let people = if offer.private { offer.viewers.join(", ") } else { "everyone".to_owned() };
         app.ui.message(&format!("! {what}"));

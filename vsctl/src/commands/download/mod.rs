@@ -604,7 +604,9 @@ async fn write_unless_there(
 
     let is_complete = dest.exists();
     if !is_complete {
-        if let Some(folder) = dest.parent().filter(|_| !app.dry_run) {
+        if !app.dry_run
+            && let Some(folder) = dest.parent()
+        {
             fs::create_dir_all(folder).map_err(|error| file_error(folder, "create", &error))?;
         }
         // A plain NAME.part may be the file of another program.

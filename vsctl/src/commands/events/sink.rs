@@ -194,7 +194,7 @@ async fn add(mut settings: v1::SinkSettings, app: &App) -> anyhow::Result<Exit> 
     let sink = app.mutate(settings, rpc!(events.add_sink)).await?;
 
     let name = &sink.name;
-    let shown = drawn.filter(|_| !app.dry_run);
+    let shown = if app.dry_run { None } else { drawn };
     let once = if shown.is_some() { "; its signing secret is shown only once" } else { "" };
     app.report_change(
         &format!("add sink {name}"),
@@ -217,8 +217,11 @@ async fn ls(app: &App) -> anyhow::Result<Exit> {
     let sinks = fetch_sinks(app).await?;
     let rows: Vec<_> = sinks.iter().map(|sink| SinkRow::new(sink, None)).collect();
     output::list(&app.style, &SINKS, &rows, None)?;
+    if !app.style.is_for_people() {
+        return Ok(Exit::Ok);
+    }
 
-    for sink in sinks.iter().filter(|_| app.style.is_for_people()) {
+    for sink in &sinks {
         match sink.state() {
             SinkState::Failing => {
                 let began = human::when(&app.style, sink.failing_since_ms);

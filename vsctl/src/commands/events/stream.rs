@@ -53,7 +53,7 @@ pub(crate) async fn run(args: EventsArgs, app: &App) -> anyhow::Result<Exit> {
 
     let request = v1::ReadEventsRequest { after: args.since.unwrap_or(0), types: args.types };
     let mut reader = Reader { request, has_more: true, app };
-    let limit = args.tail.limit.filter(|_| !args.tail.follow);
+    let limit = if args.tail.follow { None } else { args.tail.limit };
     let (first, next) = match (args.since, limit) {
         (None, _) => (reader.last(args.tail.first_lines() as usize).await?, None),
         (Some(_), Some(limit)) => reader.first(limit as usize).await?,

@@ -45,7 +45,10 @@ pub(super) async fn fetch(video: &Path, yt_dlp: &YtDlp) -> Result<Option<String>
     let info_json = video.with_extension("info.json");
     let offered: Offered =
         serde_json::from_slice(&fs::read(&info_json).unwrap_or_default()).unwrap_or_default();
-    let Some(track) = offered.wanted_captions().filter(|_| yt_dlp.setup.wants_captions()) else {
+    if !yt_dlp.setup.wants_captions() {
+        return Ok(None);
+    }
+    let Some(track) = offered.wanted_captions() else {
         return Ok(None);
     };
 

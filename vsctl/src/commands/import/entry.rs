@@ -183,8 +183,11 @@ impl Entry {
 
     /// A single address is asked for in any case, and fails if it is not available.
     pub(super) fn unavailable(&self) -> Option<Unavailable> {
-        Unavailable::of_entry(&self.live_status.0, &self.availability.0, &self.title.0)
-            .filter(|_| self.is_in_list())
+        if self.is_in_list() {
+            Unavailable::of_entry(&self.live_status.0, &self.availability.0, &self.title.0)
+        } else {
+            None
+        }
     }
 
     /// Whether an error of yt-dlp, such as `[youtube] ID: Private video`, is about this entry.
@@ -227,7 +230,10 @@ impl Entry {
     pub(super) fn channel_id(&self, url: &str) -> Option<String> {
         let has_name = self.channel.get().or(self.uploader.get()).is_some();
         let of_site = self.channel_id.get().and_then(|id| one_line(id, TAG_CHARS_MAX));
-        of_site.or_else(|| Some(self.playlist(url).filter(|_| !has_name)?.source))
+        if of_site.is_some() || has_name {
+            return of_site;
+        }
+        Some(self.playlist(url)?.source)
     }
 
     /// The folder that is named after its channel, or else after its playlist.

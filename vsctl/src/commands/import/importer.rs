@@ -44,8 +44,9 @@ impl Importer<'_> {
         }
 
         // An address that was not tried may have the videos that another has lost.
-        if let Some(census) =
-            self.census.as_ref().filter(|_| !self.app.dry_run && !self.has_untried_address)
+        if !self.app.dry_run
+            && !self.has_untried_address
+            && let Some(census) = self.census.as_ref()
         {
             census.mark(self.app).await?;
         }
@@ -226,7 +227,10 @@ impl Importer<'_> {
                 .filter(|video| seen.insert(*video))
                 .cloned(),
         );
-        let Some(of_site) = of_site.filter(|_| !videos.is_empty()) else { return Ok(()) };
+        if videos.is_empty() {
+            return Ok(());
+        }
+        let Some(of_site) = of_site else { return Ok(()) };
 
         let placed = self.known.notes.placed.entry(of_site.source.clone()).or_default();
         let completed =

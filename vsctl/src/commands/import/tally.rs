@@ -68,11 +68,10 @@ fn fate_by_site(entry: &Entry, errors: &mut Vec<String>) -> Option<Fate> {
         return entry.unavailable().map(Fate::Unavailable);
     };
     let error = errors.remove(at);
-    Some(
-        Unavailable::of_error(&error)
-            .filter(|_| entry.is_in_list())
-            .map_or(Fate::Failed(error), Fate::Unavailable),
-    )
+    match Unavailable::of_error(&error) {
+        Some(reason) if entry.is_in_list() => Some(Fate::Unavailable(reason)),
+        _ => Some(Fate::Failed(error)),
+    }
 }
 
 #[cfg(test)]

@@ -359,7 +359,9 @@ impl Run {
     pub(super) async fn go_on(&mut self, subtitle_failures: &[String]) {
         let refusal = subtitle_failures.iter().find(|why| is_throttling(why));
         self.refusals_in_row = refusal.map_or(0, |_| self.refusals_in_row + 1);
-        if let Some(refusal) = refusal.filter(|_| self.refusals_in_row >= REFUSALS_IN_ROW_MAX) {
+        if let Some(refusal) = refusal
+            && self.refusals_in_row >= REFUSALS_IN_ROW_MAX
+        {
             return self.outcome.add_error(refusal);
         }
 

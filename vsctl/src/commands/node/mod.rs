@@ -111,8 +111,8 @@ async fn ls(all: bool, consistency: i32, app: &App) -> anyhow::Result<()> {
     app.print_staleness(answer.age_ms);
     let rows = rows_with_latency(&answer.items, app).await;
     output::list(&app.style, &NODES, &rows, None)?;
-    if let Some(ages) =
-        age_of_figures(&answer.items, answer.age_ms).filter(|_| app.style.is_for_people())
+    if app.style.is_for_people()
+        && let Some(ages) = age_of_figures(&answer.items, answer.age_ms)
     {
         app.ui.message(&ages);
     }

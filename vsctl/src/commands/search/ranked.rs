@@ -34,7 +34,8 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     let list = args.to_query(app)?;
     let is_ranked =
         app.style.format != OutputFormat::Name && !args.watch && !list.filter.wants_trash();
-    let Some(offset) = list.from.offset().filter(|_| is_ranked) else {
+    let ranked_offset = if is_ranked { list.from.offset() } else { None };
+    let Some(offset) = ranked_offset else {
         return ls::run(args, app).await;
     };
     FOUND_VIDEOS.check(&app.style)?;

@@ -264,7 +264,10 @@ impl Batch {
         let paths: HashSet<_> = inputs.iter().flatten().filter_map(path).collect();
         for (file, record) in records_of_other_clusters(&dir, now, &app.connection.endpoints.value)
         {
-            let Some(cluster) = record.cluster.filter(|_| paths.contains(&record.path)) else {
+            if !paths.contains(&record.path) {
+                continue;
+            }
+            let Some(cluster) = record.cluster else {
                 continue;
             };
             if self.transfer.resumable {
@@ -370,8 +373,9 @@ impl Batch {
                 if !row.sidecars.is_empty() {
                     app.ui.message(&format!("  with: {}", sanitize(&row.sidecars.join(", "))));
                 }
-                if let Some(id) =
-                    row.video_id.filter(|_| row.status == Some("ready") && !row.trashed)
+                if let Some(id) = row.video_id
+                    && row.status == Some("ready")
+                    && !row.trashed
                 {
                     app.ui.message(&format!("  play: vsplay {}", short_id(&id)));
                 }
@@ -424,7 +428,9 @@ impl BatchResult {
             }
         }
 
-        self.trashed.extend(row.video_id.clone().filter(|_| row.trashed));
+        if row.trashed {
+            self.trashed.extend(row.video_id.clone());
+        }
         self.rows.push(row);
         self.records.extend(outcome.record);
         match outcome.failure {

@@ -326,7 +326,7 @@ async fn probe(path: PathBuf) -> Option<Probe> {
         .stdin(Stdio::null())
         .kill_on_drop(true);
     let output = timeout(PROBE_TIMEOUT, ffprobe.output()).await.ok()?.ok()?;
-    serde_json::from_slice(&output.stdout).ok().filter(|_| output.status.success())
+    if output.status.success() { serde_json::from_slice(&output.stdout).ok() } else { None }
 }
 
 #[cfg(test)]

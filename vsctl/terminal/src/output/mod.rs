@@ -122,7 +122,8 @@ fn pretty_json(value: &Value) -> anyhow::Result<String> {
 
 /// Writes text for people, wrapped at the width of the terminal unless `-o wide` is given.
 pub fn write_sentences(style: &Style, text: &str) -> anyhow::Result<()> {
-    write(&wrap(text, style.width.filter(|_| style.format != OutputFormat::Wide)))
+    let width = if style.format == OutputFormat::Wide { None } else { style.width };
+    write(&wrap(text, width))
 }
 
 /// Writes text to standard output and flushes it.

@@ -164,7 +164,7 @@ impl TrackSource<'_> {
         for no in 0..u32::try_from(self.track.parts.len()).unwrap_or(u32::MAX) {
             let part = self.reader.part(&self.track.name, no).await?;
             let mut missing: Vec<_> = part.chunks().copied().collect();
-            while let Some(chunk) = missing.first().copied().filter(|_| skipping) {
+            while skipping && let Some(chunk) = missing.first().copied() {
                 match sink.skip_if_present(usize::try_from(chunk.bytes)?, &chunk.hash)? {
                     Some(bytes) => {
                         hasher.update(bytes).await;

@@ -160,7 +160,8 @@ impl VideoOptions {
             if !is_episode && let Some(series) = &of_series {
                 self.take_rating_of_series(series);
             }
-            self.take_place(&own, of_series.filter(|_| is_episode && !own.is_movie), &by_path);
+            let of_series = if is_episode && !own.is_movie { of_series } else { None };
+            self.take_place(&own, of_series, &by_path);
         }
 
         self.facts.year = own.year;
@@ -178,7 +179,7 @@ impl VideoOptions {
         let naming = self.naming(file_name);
         let name =
             own.title.filter(|name| naming.kind != VideoKind::Extra && *name != naming.title);
-        let year = own.year.or(naming.year.filter(|_| naming.kind == VideoKind::Film));
+        let year = if naming.kind == VideoKind::Film { own.year.or(naming.year) } else { own.year };
         let title = name.map(|name| full_title(name, &naming, year));
         if let Some(title) = title.filter(|title| *title != naming.title) {
             self.suggest_title(title);
@@ -192,7 +193,7 @@ impl VideoOptions {
         }
 
         let by_path = self.naming(file_name).extra_of.unwrap_or_default();
-        let year = whole.year.or_else(|| year_in(&by_path)).filter(|_| whole.is_movie);
+        let year = if whole.is_movie { whole.year.or_else(|| year_in(&by_path)) } else { None };
         let name = whole.title.map(|name| full_title(name, &Naming::default(), year));
         self.facts.extra_of =
             name.filter(|name| *name != by_path && !is_short_for(name, &by_path)).map(cut_to_fit);

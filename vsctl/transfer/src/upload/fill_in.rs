@@ -28,7 +28,7 @@ pub async fn fill_in(
 ) -> Result<Vec<&'static str>, Failure> {
     // A title, a description or a tag on the command line is for a new video, as it always was.
     let found_title =
-        found.title.clone().filter(|_| found.facts.is_title_set && given.title.is_none());
+        if found.facts.is_title_set && given.title.is_none() { found.title.clone() } else { None };
     let found_plot = Some(found.description.clone()).filter(|plot| *plot != given.description);
     let mut found_tags = found.tags.clone();
     found_tags.retain(|tag| !given.tags.contains(tag));
@@ -61,7 +61,7 @@ pub async fn fill_in(
 
     let edit = v1::EditVideoRequest {
         title: found_title.filter(|title| !settings.has_own_title && *title != video.title),
-        description: found_plot.filter(|_| video.description.is_empty()),
+        description: if video.description.is_empty() { found_plot } else { None },
         set_tags: found_tags,
         facts: facts.map(Into::into),
         if_revision: video.revision,
@@ -96,9 +96,13 @@ async fn more_facts(
     context: &Context,
 ) -> Result<Option<VideoFacts>, Failure> {
     // A kind would overrule the series that somebody has set.
-    found.kind.take_if(|_| known.series.is_some());
+    if known.series.is_some() {
+        found.kind = None;
+    }
     // The date of a download would overrule the one that somebody has set.
-    found.recorded_ms.take_if(|_| known.date.is_some());
+    if known.date.is_some() {
+        found.recorded_ms = None;
+    }
     known.absent.iter().for_each(|field| field.clear(&mut found));
 
     let mut all = known.clone().or(found);
@@ -107,7 +111,9 @@ async fn more_facts(
     }
 
     let version = context.stale_status().await?.cluster_version;
-    all.marks.take_if(|_| !Feature::Playlists.is_in(version));
+    if !Feature::Playlists.is_in(version) {
+        all.marks = None;
+    }
     if !Feature::RecordedDates.is_in(version) {
         all = all.before_dates();
     }

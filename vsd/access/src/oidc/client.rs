@@ -72,7 +72,8 @@ impl Query<'_> {
         })?;
 
         let location = answer.headers().get(header::LOCATION).and_then(|it| it.to_str().ok());
-        let location = location.filter(|_| answer.status().is_redirection()).map(str::to_owned);
+        let location =
+            if answer.status().is_redirection() { location.map(str::to_owned) } else { None };
         Ok(Answer { url, status: answer.status(), location, body: answer.into_body() })
     }
 }

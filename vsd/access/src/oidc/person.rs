@@ -129,7 +129,10 @@ impl Claims {
     /// The names in a claim, which has one, a list of them, or like Zitadel an object with them as
     /// its keys.
     fn values(&self, claim: &str) -> Vec<&str> {
-        match self.named(claim).filter(|_| !self.is_unverified(claim)) {
+        if self.is_unverified(claim) {
+            return Vec::new();
+        }
+        match self.named(claim) {
             Some(Value::Array(several)) => several.iter().filter_map(Value::as_str).collect(),
             Some(Value::Object(by_name)) => by_name.keys().map(String::as_str).collect(),
             Some(Value::String(one)) => vec![one],

@@ -107,7 +107,10 @@ pub(super) fn own_viewers(
 ) -> Result<Viewers, Failure> {
     let rules = view.folder_rules()?;
     let is_covered = rules.covering(folder, owner).next().is_some();
-    let Some(before) = saw.as_ref().filter(|_| is_covered) else { return Ok(saw) };
+    if !is_covered {
+        return Ok(saw);
+    }
+    let Some(before) = saw.as_ref() else { return Ok(saw) };
 
     let access = VideoAccess { owner, viewers: own, is_confined: false };
     let would_see = rules.viewers(view, &Directory::default(), folder, &access)?;

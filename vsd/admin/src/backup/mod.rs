@@ -70,7 +70,7 @@ fn save_access(
     let is_last_page = tokens.len() <= PAGE_ITEMS_MAX as usize;
     tokens.truncate(PAGE_ITEMS_MAX as usize);
 
-    let last = tokens.last().filter(|_| !is_last_page);
+    let last = if is_last_page { None } else { tokens.last() };
     let contributed =
         view.playlists()?.into_iter().filter(|playlist| !playlist.album.added_by.is_empty());
     let contributed: BTreeSet<_> = contributed.map(|playlist| playlist.id.to_string()).collect();
@@ -264,7 +264,8 @@ impl BackupService {
 
         let has_served_bytes = state.view().upgrade()?.supports(Feature::ServedBytes);
         let has_days = state.view().upgrade()?.supports(Feature::DailyViews);
-        let days = request.days.iter().filter(|_| has_days).rev().take(DAYS_KEPT as usize);
+        let days_max = if has_days { DAYS_KEPT as usize } else { 0 };
+        let days = request.days.iter().rev().take(days_max);
         let days = days.map(|&v1::DayViews { day, views, watched_ms, served_bytes }| {
             let served_bytes = if has_served_bytes { served_bytes } else { 0 };
             (Day(day), DailyViews { views, watched_ms, served_bytes })
@@ -294,10 +295,10 @@ fn restored_media(saved: v1::SavedMedia, has_offsets: bool) -> Box<RestoredMedia
     Box::new(RestoredMedia {
         chapters: saved.chapters.iter().map(Into::into).collect(),
         recorded_ms: Some(saved.recorded_at_ms).filter(|ms| *ms > 0),
-        recorded_offset_minutes: saved
-            .recorded_offset_minutes
-            .filter(|_| has_offsets)
-            .and_then(|minutes| minutes.try_into().ok()),
+        recorded_offset_minutes: match saved.recorded_offset_minutes {
+            Some(minutes) if has_offsets => minutes.try_into().ok(),
+            _ => None,
+        },
         audio: saved.audio.into_iter().map(Into::into).collect(),
     })
 }

@@ -69,7 +69,10 @@ impl IdsByName {
     }
 
     pub(super) fn account(&self, name: &str) -> Option<AccountId> {
-        self.principal(name).filter(|_| !name.starts_with(GROUP_PREFIX)).map(|id| AccountId(id.0))
+        if name.starts_with(GROUP_PREFIX) {
+            return None;
+        }
+        self.principal(name).map(|id| AccountId(id.0))
     }
 
     /// Unknown names are left out.
@@ -138,11 +141,10 @@ pub(super) fn restore(
 ) -> Result<(Vec<Command>, IdsByName), Failure> {
     let may_be_lost = recovered_ms.is_some();
     let has_people = !request.accounts.is_empty() || !request.groups.is_empty();
-    let edited = recovered_ms
-        .filter(|_| has_people)
-        .map(|at_ms| edited_since(view, at_ms))
-        .transpose()?
-        .unwrap_or_default();
+    let edited = match recovered_ms {
+        Some(at_ms) if has_people => edited_since(view, at_ms)?,
+        _ => Default::default(),
+    };
 
     let present = view.accounts()?;
     let mut ids = IdsByName::of(view)?;
@@ -157,9 +159,8 @@ pub(super) fn restore(
         let name = saved.name.clone();
         if ids.account(&name).is_some() {
             // A child may have signed on, or may have been added, before the backup was at hand.
-            let namesake =
-                present.iter().find(|it| it.name == name).filter(|_| is_unknown || may_be_lost);
-            if let Some(account) = namesake
+            if (is_unknown || may_be_lost)
+                && let Some(account) = present.iter().find(|it| it.name == name)
                 && let Some(command) = limit_command(
                     account,
                     saved,

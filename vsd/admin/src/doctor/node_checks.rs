@@ -241,10 +241,9 @@ fn encoder(trials: &[Trial]) -> Check {
 async fn security(config: &Config, node: &Node, call: &Call, fix: bool) -> [Check; 4] {
     let tls = node.meta.tls();
     let root = &config.node.data_dir;
-    let ports = [
-        Some(config.node.listen),
-        config.gateway.http_listen.parse().ok().filter(|_| config.node.insecure),
-    ];
+    let web_port =
+        if config.node.insecure { config.gateway.http_listen.parse().ok() } else { None };
+    let ports = [Some(config.node.listen), web_port];
     let is_exposed = tls.is_open() && ports.iter().flatten().any(|addr| !addr.ip().is_loopback());
     let who = match tls.is_open() {
         true if is_exposed => "anybody on the network can change the library",

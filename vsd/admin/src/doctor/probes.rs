@@ -94,8 +94,10 @@ pub fn router(probes: Probes) -> Router {
 async fn ready(State(probes): State<Probes>, call: Call) -> Response {
     // The notes name paths, so strangers get only the status.
     let lines = |notes: Vec<String>| -> String {
-        let shown = notes.into_iter().filter(|_| call.caller.has(Scope::Metrics));
-        shown.map(|note| note + "\n").collect()
+        if !call.caller.has(Scope::Metrics) {
+            return String::new();
+        }
+        notes.into_iter().map(|note| note + "\n").collect()
     };
 
     match (probes.ready)() {

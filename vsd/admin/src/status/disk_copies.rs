@@ -86,7 +86,10 @@ impl fmt::Display for DiskSurvival {
 fn lone_storage_node(nodes: &[v1::NodeInfo]) -> Option<&v1::NodeInfo> {
     let mut storing =
         nodes.iter().filter(|node| node.has_role(Role::Storage) && !node.is_removed());
-    storing.next().filter(|_| storing.next().is_none())
+    match (storing.next(), storing.next()) {
+        (Some(only), None) => Some(only),
+        _ => None,
+    }
 }
 
 /// Returns the most videos that depend on one disk alone, unless none does.
@@ -143,7 +146,8 @@ pub(super) fn problems(nodes: &[v1::NodeInfo], names: &VideoNames) -> Vec<Proble
             Some(2) => [of_mirror(id, disks), None],
             Some(_) => [of_scattered(id, disks, names), None],
             None => {
-                [of_scattered(id, disks, names), suggest_mirror(node, disks).filter(|_| is_alone)]
+                let mirror = if is_alone { suggest_mirror(node, disks) } else { None };
+                [of_scattered(id, disks, names), mirror]
             }
         };
         problems.extend(found.into_iter().flatten().map(|problem| problem.about(id)));

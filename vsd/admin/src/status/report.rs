@@ -106,7 +106,7 @@ impl AdminService {
 
         // These figures count private videos too.
         let may_count_all = visibility.sees_everything() || caller.has(Scope::Metrics);
-        if let Some((repair, _)) = work.as_ref().filter(|_| may_count_all) {
+        if may_count_all && let Some((repair, _)) = work.as_ref() {
             let width = self.meta.layouts().current(&view)?.map_or(0, |layout| layout.width());
             problems.extend(survival::problem(repair, width, &view, &visibility)?);
             status.survivable_losses = survival::survivable_losses(repair, &catalog);

@@ -34,7 +34,10 @@ pub(crate) fn problem(
     view: &View<'_>,
     visibility: &Visibility,
 ) -> Result<Option<Problem>, TableError> {
-    let Some(losses) = repair.survivable_losses.filter(|_| repair.videos_at_risk > 0) else {
+    if repair.videos_at_risk == 0 {
+        return Ok(None);
+    }
+    let Some(losses) = repair.survivable_losses else {
         return Ok(None);
     };
     let next_loss = match losses {

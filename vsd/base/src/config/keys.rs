@@ -526,7 +526,7 @@ impl Config {
     /// The port for Jellyfin's apps, if this node serves one.
     pub fn jellyfin_port(&self) -> Option<SocketAddr> {
         let is_gateway = self.node.roles.contains(&Role::Gateway);
-        self.gateway.jellyfin_listen.parse().ok().filter(|_| is_gateway)
+        if is_gateway { self.gateway.jellyfin_listen.parse().ok() } else { None }
     }
 
     /// Every key, as `section.key`.

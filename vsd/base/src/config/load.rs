@@ -227,7 +227,9 @@ fn line_with_odd_space(text: &str, at: usize) -> Option<usize> {
 /// Section and name of a key that exists.
 fn split_known(key: &str) -> Result<(&str, &str), String> {
     let keys = Config::keys();
-    key.split_once('.').filter(|_| keys.iter().any(|known| known == key)).ok_or_else(|| {
+    let section_and_name =
+        if keys.iter().any(|known| known == key) { key.split_once('.') } else { None };
+    section_and_name.ok_or_else(|| {
         if key.parse::<SettingName>().is_ok() {
             return format!("this is a cluster-wide setting; use `vsctl settings set {key} VALUE`");
         }

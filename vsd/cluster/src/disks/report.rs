@@ -93,9 +93,10 @@ pub(super) fn describe(
             chunk_bytes: stats.chunk_bytes,
             damaged_chunks: store.unrepaired_chunks(dir),
             healed_chunks: dir.counters.healed.load(Relaxed),
-            sole_videos: counts
-                .filter(|_| !view.is_lost)
-                .map(|counts| counts.sole.get(&at).copied().unwrap_or(0)),
+            sole_videos: match &counts {
+                Some(counts) if !view.is_lost => Some(counts.sole.get(&at).copied().unwrap_or(0)),
+                _ => None,
+            },
         });
     }
     for absent in store.unusable_dirs() {

@@ -54,8 +54,12 @@ impl Buckets {
     pub fn new(meta: Meta) -> Self {
         // Tiers that cannot be read here cannot be written to either.
         let tiers = meta.local().view().tiers().unwrap_or_default();
-        let unchecked = tiers.iter().map(|tier| tier.id).filter(|_| meta.is_only_voter());
-        let unchecked_tiers = tokio::sync::Mutex::new(unchecked.collect());
+        let unchecked = if meta.is_only_voter() {
+            tiers.iter().map(|tier| tier.id).collect()
+        } else {
+            Default::default()
+        };
+        let unchecked_tiers = tokio::sync::Mutex::new(unchecked);
         Self { meta, unchecked_tiers, open: Mutex::default(), traffic: Arc::default() }
     }
 

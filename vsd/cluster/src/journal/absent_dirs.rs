@@ -74,7 +74,7 @@ pub fn check(meta_dir: &Path, disks: &DiskSurvey, own_addr: String) -> Result<()
 fn read(meta_dir: &Path) -> Bounds {
     let text = fs::read_to_string(meta_dir.join(FILE)).unwrap_or_default();
     let is_intact = Integrity::of(text.as_bytes()) == Integrity::Intact;
-    toml::from_str(&text).ok().filter(|_| is_intact).unwrap_or_default()
+    if is_intact { toml::from_str(&text).unwrap_or_default() } else { Bounds::default() }
 }
 
 fn write(meta_dir: &Path, bounds: &Bounds) -> io::Result<()> {

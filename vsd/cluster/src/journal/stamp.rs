@@ -13,7 +13,8 @@ const FILE: &str = "position.toml";
 /// Reads the stamp of a directory. A damaged one proves nothing, and is ignored.
 pub(super) fn read(dir: &Path) -> Option<LogPosition> {
     let text = fs::read_to_string(dir.join(FILE)).ok()?;
-    toml::from_str(&text).ok().filter(|_| Integrity::of(text.as_bytes()) == Integrity::Intact)
+    let is_intact = Integrity::of(text.as_bytes()) == Integrity::Intact;
+    if is_intact { toml::from_str(&text).ok() } else { None }
 }
 
 pub(super) fn write(dir: &Path, position: LogPosition) -> io::Result<()> {

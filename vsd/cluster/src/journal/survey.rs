@@ -174,7 +174,7 @@ impl DiskSurvey {
     /// Returns the saved key files, unless the journal was ended and they may be outdated.
     pub fn current_key_files(&self) -> KeyFiles {
         let is_current = self.newest_file().is_some_and(|file| !file.is_ended);
-        let context = self.context().filter(|_| is_current);
+        let context = if is_current { self.context() } else { None };
         context.map(|context| context.key_files.clone()).unwrap_or_default()
     }
 }

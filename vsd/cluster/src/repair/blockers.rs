@@ -52,7 +52,10 @@ pub(crate) fn jobs_keeping_epochs(
 
     let mut found = Vec::new();
     for job in view.jobs(None, PAGE_ITEMS_MAX)? {
-        let Some(asset) = job.asset.filter(|_| !job.state.is_over()) else { continue };
+        if job.state.is_over() {
+            continue;
+        }
+        let Some(asset) = job.asset else { continue };
         if view.asset(asset)?.is_some_and(is_held) {
             found.push(job);
         }

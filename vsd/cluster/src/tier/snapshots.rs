@@ -97,7 +97,10 @@ impl TierService {
     }
 
     async fn write_if_due(&self, tier: &TierRecord) -> Result<(), Failure> {
-        let Some(key) = tier.snapshot_key().filter(|_| tier.claim.is_some()) else { return Ok(()) };
+        if tier.claim.is_none() {
+            return Ok(());
+        }
+        let Some(key) = tier.snapshot_key() else { return Ok(()) };
         if tier.snapshots.is_requested() || (tier.is_writable() && self.is_due(tier).await?) {
             Box::pin(self.write_snapshot(tier, key)).await?;
         }

@@ -134,7 +134,9 @@ impl EventService {
             return describe(&state.view(), sink);
         }
 
-        if let Some(addr) = self.other_leader().filter(|_| !request.forwarded) {
+        if !request.forwarded
+            && let Some(addr) = self.other_leader()
+        {
             let leader = Client::connect(self.meta.connector(), &[addr], TEST_TIMEOUT).await?;
             let request = v1::TestSinkRequest { forwarded: true, ..request };
             return channel::call(2 * TEST_TIMEOUT, leader.events().test_sink(request)).await;
@@ -156,7 +158,7 @@ impl EventService {
     /// The leader's address, unless this node leads.
     fn other_leader(&self) -> Option<String> {
         let leader = NodeId(self.meta.cluster_state().leader?);
-        self.meta.addr_of(leader).filter(|_| leader != self.meta.node())
+        if leader == self.meta.node() { None } else { self.meta.addr_of(leader) }
     }
 
     /// Returns the sink as it is afterwards, if it exists then.
@@ -205,7 +207,9 @@ impl EventService {
         if let Some(url) = &settings.url {
             self.set_url(&mut spec, url, settings.dry_run).await?;
         }
-        if let Some(secret) = settings.secret.as_ref().filter(|_| !settings.dry_run) {
+        if !settings.dry_run
+            && let Some(secret) = settings.secret.as_ref()
+        {
             spec.secret = Some(self.meta.seal(secret).await?);
         }
         Ok(spec)
@@ -214,7 +218,8 @@ impl EventService {
     /// The query of a webhook is taken out of the URL, and sealed.
     async fn set_url(&self, spec: &mut SinkSpec, url: &str, dry_run: bool) -> Result<(), Failure> {
         let old_url = std::mem::replace(&mut spec.url, url.to_owned());
-        match url.split_once('?').filter(|_| is_webhook(url)) {
+        let url_and_query = if is_webhook(url) { url.split_once('?') } else { None };
+        match url_and_query {
             None => spec.query = None,
             Some((_, HIDDEN_QUERY)) if spec.query.is_some() && url != old_url => {
                 return Err(invalid(

@@ -104,9 +104,10 @@ impl<'a> Describer<'a> {
         let details = Details {
             overview: Some(video.description.clone()).filter(|text| !text.is_empty()),
             production_year: naming.year,
-            premiere_date: recording
-                .filter(|_| naming.kind == VideoKind::Clip)
-                .map(|date| Date(date.utc_ms())),
+            premiere_date: match recording {
+                Some(date) if naming.kind == VideoKind::Clip => Some(Date(date.utc_ms())),
+                _ => None,
+            },
             ..self.details(video.facts.about.as_deref())
         };
 

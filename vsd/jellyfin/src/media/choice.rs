@@ -170,7 +170,7 @@ impl PlaybackOptions {
             && source.track.channels <= self.channels_max
             && self.profile.wants_audio_in_hls(&Format::in_hls(source));
         let aac = offered.stream(&Rendition::Aac { source: source.track.name.clone() }.to_string());
-        Some(aac.filter(|_| !is_wanted).unwrap_or(source))
+        Some(if is_wanted { source } else { aac.unwrap_or(source) })
     }
 }
 

@@ -51,7 +51,8 @@ impl Clipper {
         // A request that comes twice must not trim what it has just trimmed.
         let upload = upload_id(&request.upload)?;
         let is_known = self.uploader.meta().read().await?.view().upload(upload)?.is_some();
-        let Some(of_upload) = self.running_uploads.count(upload).filter(|_| !is_known) else {
+        let of_upload = if is_known { None } else { self.running_uploads.count(upload) };
+        let Some(of_upload) = of_upload else {
             return Err(Failure::new(ErrorCode::Conflict, "this clip was already started")
                 .because("it may finish soon, unless its node has stopped")
                 .because(
@@ -87,7 +88,7 @@ impl Clipper {
         if video.trashed.is_some() {
             return Err(Rejection::from(Reason::VideoTrashed).into());
         }
-        if ![0, video.revision].contains(&request.if_revision) {
+        if request.if_revision != 0 && request.if_revision != video.revision {
             let expected = request.if_revision;
             return Err(Rejection::from(Reason::OtherRevision {
                 revision: video.revision,

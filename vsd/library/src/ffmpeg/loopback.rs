@@ -83,7 +83,10 @@ fn user_of(sockets: &str, peer: SocketAddr, own: SocketAddr) -> Option<u32> {
     let [from, to] = [peer, own].map(|addr| {
         format!("{:08X}:{:04X}", u32::from_ne_bytes(Ipv4Addr::LOCALHOST.octets()), addr.port())
     });
-    sockets.lines().filter(|_| peer.ip() == own.ip()).find_map(|line| {
+    if peer.ip() != own.ip() {
+        return None;
+    }
+    sockets.lines().find_map(|line| {
         match line.split_whitespace().collect::<Vec<_>>()[..] {
             // "01" is the state ESTABLISHED.
             [_, local, remote, "01", _, _, _, user, ..] if local == from && remote == to => {

@@ -59,7 +59,9 @@ impl meta_server::Meta for Adapter {
             if request.with_audience {
                 self.library.add_audience(&call.caller, &mut detail)?;
             }
-            if let Some(video) = detail.video.as_ref().filter(|_| request.with_view_history) {
+            if request.with_view_history
+                && let Some(video) = detail.video.as_ref()
+            {
                 detail.view_history = self.library.view_history(&call.caller, &video.id)?;
             }
             Ok(detail)

@@ -252,7 +252,10 @@ pub(super) fn check_quota(
     upload: &UploadRecord,
     bytes: u64,
 ) -> Result<(), Failure> {
-    let Some(owner) = view.owner(&upload.access)?.filter(|_| upload.size.is_none()) else {
+    if upload.size.is_some() {
+        return Ok(());
+    }
+    let Some(owner) = view.owner(&upload.access)? else {
         return Ok(());
     };
 

@@ -111,7 +111,10 @@ impl Uploader {
 
     /// Whether an uploader would give a damaged video other content, which other accounts may share.
     fn is_forbidden_repair(&self, record: &UploadRecord, sha256: Hash) -> Result<bool, Failure> {
-        let Some(target) = record.repair.target.filter(|_| record.access.is_confined) else {
+        if !record.access.is_confined {
+            return Ok(false);
+        }
+        let Some(target) = record.repair.target else {
             return Ok(false);
         };
         let damaged = self.meta().local().view().asset(target)?;

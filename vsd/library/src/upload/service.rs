@@ -186,7 +186,9 @@ impl Uploader {
             after = Some(last.id);
 
             for record in page.iter().filter(is_listed) {
-                if let Some(last) = answer.items.last().filter(|_| answer.items.len() >= limit) {
+                if answer.items.len() >= limit
+                    && let Some(last) = answer.items.last()
+                {
                     answer.next_page_token = last.upload.clone();
                     return Ok(answer);
                 }

@@ -272,7 +272,7 @@ impl Uploader {
     ) -> Result<v1::Session, Failure> {
         let live = lock(&self.inner.live).get(&record.id).cloned();
         // The progress of a head start is shown once all bytes have arrived.
-        let processed = live.as_ref().filter(|_| record.phase != UploadPhase::Receiving);
+        let processed = if record.phase == UploadPhase::Receiving { None } else { live.as_ref() };
         let progress = processed.map(|live| live.progress.borrow().clone()).unwrap_or_default();
         let addr = view.node(record.node)?.map(|node| node.spec.addr).unwrap_or_default();
         let committed = UploadState::of(view, record, progress.stage)?;

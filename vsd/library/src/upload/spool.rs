@@ -120,7 +120,9 @@ impl Spool {
             for file in
                 [self.marker(upload), self.path(upload), self.sidecars(upload), self.tags(upload)]
             {
-                if let Some(name) = file.file_name().filter(|_| file.exists()) {
+                if file.exists()
+                    && let Some(name) = file.file_name()
+                {
                     fs::rename(&file, aside.join(name))?;
                 }
             }

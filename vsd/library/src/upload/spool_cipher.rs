@@ -156,10 +156,11 @@ impl SpoolCipher {
             file.read_exact_at(&mut message, start)?;
             let is_intact = self.key.decrypt(&self.name(start, salt), tag, &mut message);
 
-            let mut wanted = from_start(at)
-                .and_then(|skipped| message.get(skipped..))
-                .filter(|_| is_intact)
-                .ok_or_else(damaged)?;
+            if !is_intact {
+                return Err(damaged());
+            }
+            let mut wanted =
+                from_start(at).and_then(|skipped| message.get(skipped..)).ok_or_else(damaged)?;
             let copied = wanted.read(into)?;
             into = &mut into[copied..];
             at = end;

@@ -71,9 +71,11 @@ impl Library {
                 ..self.browse_playlists(caller, &request, wanted).await?
             });
         };
-        let history = match caller.viewer().filter(|_| shelf.needs_history()) {
-            Some(viewer) => block_in_place(|| self.positions.history(viewer))?,
-            None => History::new(),
+        let history = match caller.viewer() {
+            Some(viewer) if shelf.needs_history() => {
+                block_in_place(|| self.positions.history(viewer))?
+            }
+            _ => History::new(),
         };
 
         let mut answer = v1::BrowseResponse { age_ms, ..Default::default() };
@@ -171,9 +173,10 @@ impl Library {
     #[boxed]
     pub async fn neighbours(&self, caller: &Caller, name: &str) -> Result<v1::Neighbours, Failure> {
         let video = find_playable(&self.meta.local().view(), caller, name)?;
-        let history = match caller.viewer().filter(|_| video.naming().season == Some(0)) {
-            Some(viewer) => block_in_place(|| self.positions.history(viewer))?,
-            None => History::new(),
+        let is_special = video.naming().season == Some(0);
+        let history = match caller.viewer() {
+            Some(viewer) if is_special => block_in_place(|| self.positions.history(viewer))?,
+            _ => History::new(),
         };
         let (state, found) = self
             .with_listings(caller, &history, |listings| Ok(listings.neighbours(video.id)))

@@ -172,7 +172,9 @@ impl Edit {
         if self.new_folder().is_some() {
             view.folder_rules()?.respell_tag(&mut self.set_tags);
         }
-        if let Some(folder) = self.new_folder().filter(|_| !self.may_widen) {
+        if !self.may_widen
+            && let Some(folder) = self.new_folder()
+        {
             check_move(view, std::slice::from_ref(record), &folder)?;
         }
 
@@ -341,7 +343,7 @@ impl Library {
         }
 
         let record = find_own_video(&view, caller, name).ok().filter(|record| record.id == id)?;
-        let account = caller.account().filter(|_| !caller.has(Scope::Operate));
+        let account = if caller.has(Scope::Operate) { None } else { caller.account() };
         let basis = view.edit_basis(record.id, account).ok()?;
         edit.clone().into_command(&view, &record, Some(basis)).ok()
     }

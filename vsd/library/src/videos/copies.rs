@@ -20,7 +20,10 @@ impl Library {
         mut videos: Vec<&mut v1::Video>,
     ) -> Result<(), Failure> {
         videos.retain(|it| may_have_copies(it.video_kind(), it.tags.iter().map(|tag| &tag.key)));
-        let Some(viewer) = caller.viewer().filter(|_| !videos.is_empty()) else { return Ok(()) };
+        if videos.is_empty() {
+            return Ok(());
+        }
+        let Some(viewer) = caller.viewer() else { return Ok(()) };
 
         let (_, catalog) = self.meta.catalog().await?;
         let ids = videos.into_iter().filter_map(|video| Some((video.id.parse().ok()?, video)));

@@ -164,9 +164,8 @@ fn files_of(
 ) -> Result<Vec<LibraryFile>, Failure> {
     let Some(video) = view.video(id)? else { return Ok(Vec::new()) };
     let asset = asset_of(view, &video)?;
-    let recording = JoinedFile::of(&asset.tracks)
-        .filter(|_| asset.is_finished())
-        .map(|file| file.as_original());
+    let joined = if asset.is_finished() { JoinedFile::of(&asset.tracks) } else { None };
+    let recording = joined.map(|file| file.as_original());
     let Some(original) = asset.original().or(recording.as_ref()) else { return Ok(Vec::new()) };
 
     let file = |name: String, track: &Track| LibraryFile {

@@ -92,7 +92,7 @@ pub fn rule_owner(
     folder: &FolderPath,
 ) -> Result<Option<AccountId>, Failure> {
     let governs = Visibility::new(view, caller)?.governs(folder);
-    Ok(caller.account().filter(|_| !governs))
+    Ok(if governs { None } else { caller.account() })
 }
 
 /// How many videos a new rule covers, and where it falls short of what is meant. It fails if the

@@ -205,7 +205,8 @@ fn rename_for(
     let mut limits = accounts.iter().flat_map(|account| account.limit_folders());
     let moves_limits = is_for_all && limits.any(|limit| from.contains(limit));
 
-    Ok(FolderRename { from, to, owner: caller.account().filter(|_| !is_for_all), moves_limits })
+    let owner = if is_for_all { None } else { caller.account() };
+    Ok(FolderRename { from, to, owner, moves_limits })
 }
 
 /// Refuses the change of an editor that lets anybody new see a video which is hidden from the editor.
@@ -237,7 +238,8 @@ fn plan_rename(
     for upload in catalog.open_upload_records(view)? {
         let folder = &folder_in(&upload.tags);
         let before = Placed::unrated(upload.video, folder, &upload.access);
-        let moved = rename.new_path(folder).filter(|_| rename.includes(upload.access.owner));
+        let moved =
+            if rename.includes(upload.access.owner) { rename.new_path(folder) } else { None };
         plan.widening
             .compare(before, Placed { folder: moved.as_ref().unwrap_or(folder), ..before });
         if moved.is_some() {

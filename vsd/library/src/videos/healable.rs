@@ -57,10 +57,12 @@ impl Library {
         }
 
         let absent = self.meta.node_infos(&view)?.iter().find_map(absent_part_of);
-        Ok(match absent.filter(|_| !page.items.is_empty()) {
-            Some(waits_for) => v1::HealableVideos { waits_for, ..Default::default() },
-            None => page,
-        })
+        match absent {
+            Some(waits_for) if !page.items.is_empty() => {
+                Ok(v1::HealableVideos { waits_for, ..Default::default() })
+            }
+            _ => Ok(page),
+        }
     }
 }
 
@@ -72,7 +74,10 @@ fn absent_part_of(node: &v1::NodeInfo) -> Option<String> {
 
     let id = NodeId(node.id);
     let is_away = node.status().is_silent() || node.status() == NodeState::Unknown;
-    let Some(report) = node.report.as_ref().filter(|_| !is_away) else {
+    if is_away {
+        return Some(id.to_string());
+    }
+    let Some(report) = node.report.as_ref() else {
         return Some(id.to_string());
     };
 

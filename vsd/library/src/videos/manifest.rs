@@ -69,7 +69,9 @@ impl Library {
         let pictures = asset.tracks.iter().filter(|track| track.kind == TrackKind::Poster);
         let artwork = pictures.filter(|track| track.name != POSTER_TRACK);
 
-        let (growing, tracks): (Vec<_>, Vec<_>) = tracks.partition(|_| asset.is_open_stream());
+        let tracks = Vec::from_iter(tracks);
+        let (growing, tracks) =
+            if asset.is_open_stream() { (tracks, Vec::new()) } else { (Vec::new(), tracks) };
         let mut last_parts = Vec::new();
         for track in &growing {
             let last = u32::try_from(track.parts.len().saturating_sub(1)).unwrap_or(0);

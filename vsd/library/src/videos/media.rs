@@ -135,13 +135,16 @@ impl Media {
 
     /// What stands in for the original of a stream that has ended.
     pub fn recording(&self) -> Option<JoinedFile<'_>> {
-        JoinedFile::of(&self.tracks).filter(|_| !self.manifest().video.stream().is_open())
+        if self.manifest().video.stream().is_open() { None } else { JoinedFile::of(&self.tracks) }
     }
 
     /// Reads a byte range of a track like [`Self::read`]. For the original of an ended stream,
     /// reads its [`Self::recording`].
     pub fn read_file(self: &Arc<Self>, track: &Track, range: Range<u64>) -> ByteStream {
-        let Some(recording) = self.recording().filter(|_| track.kind == TrackKind::Original) else {
+        if track.kind != TrackKind::Original {
+            return self.read(track, range);
+        }
+        let Some(recording) = self.recording() else {
             return self.read(track, range);
         };
 

@@ -46,8 +46,10 @@ impl Library {
         request: v1::CreatePlaylistRequest,
     ) -> Result<v1::Playlist, Failure> {
         let caller = &call.caller;
-        let owner =
-            caller.viewer().filter(|_| caller.may_make_playlists()).ok_or_else(only_for_reading)?;
+        if !caller.may_make_playlists() {
+            return Err(only_for_reading());
+        }
+        let owner = caller.viewer().ok_or_else(only_for_reading)?;
         let state = self.meta.read().await?;
         let view = state.view();
         view.upgrade()?.require(Feature::Playlists)?;
@@ -200,7 +202,7 @@ fn plan(
     has_links: bool,
 ) -> Result<Planned, Failure> {
     let record = &playlist.record;
-    let contributor = call.caller.account().filter(|_| call.caller.contributes_to(record));
+    let contributor = if call.caller.contributes_to(record) { call.caller.account() } else { None };
     match change {
         Change::Add(place) => {
             let mut new = Vec::new();

@@ -296,7 +296,10 @@ impl StoredChunks for Stored<'_> {
             }
 
             let from_nodes = of.reader.chunk(client, part, chunk).boxed();
-            let Some(list) = of.lists.get(&part.track).filter(|_| part.tiered.is_some()) else {
+            if part.tiered.is_none() {
+                return from_nodes.await;
+            }
+            let Some(list) = of.lists.get(&part.track) else {
                 return from_nodes.await;
             };
             match reader.tiers.read(of.asset, list, listed).await {

@@ -171,7 +171,10 @@ impl Library {
     ) -> Result<(), Failure> {
         let state = self.meta.read().await?;
         let view = state.view();
-        let Some(film) = view.video(film)?.filter(|_| !relatives.is_empty()) else { return Ok(()) };
+        if relatives.is_empty() {
+            return Ok(());
+        }
+        let Some(film) = view.video(film)? else { return Ok(()) };
         let film_folder = film.folder();
         let audiences = Audiences::new(&view, wall_ms())?;
 

@@ -110,9 +110,10 @@ impl Library {
                 // The rows outlast the repair of their replicas for a moment.
                 let row =
                     misplaced.iter().find(|row| row.chunk == chunk.hash && row.location == node);
-                let holder = row
-                    .filter(|_| asset.has_misplaced_replicas())
-                    .map_or(Some(node), |row| row.handoff);
+                let holder = match row {
+                    Some(row) if asset.has_misplaced_replicas() => row.handoff,
+                    _ => Some(node),
+                };
                 places.entry(chunk.hash).or_default().extend(holder);
             }
         }

@@ -143,7 +143,7 @@ impl Tracks {
     /// Asks the publisher for a keyframe if it is time for that, and returns whether it was.
     fn ask_for_keyframe(&mut self, peer: &mut Peer) -> bool {
         let interval = if self.needs_keyframe { KEYFRAME_RETRY } else { KEYFRAME_INTERVAL };
-        let due = self.video.filter(|_| self.last_request.elapsed() >= interval);
+        let due = if self.last_request.elapsed() >= interval { self.video } else { None };
         let Some(TrackClock { source: (mid, rid), .. }) = due else { return false };
 
         self.last_request = Instant::now();

@@ -97,7 +97,9 @@ pub(super) async fn write_batches(
 
         // Let the next batch fill while this one commits. The callers get the outcome from
         // `commit`, so it is not needed here.
-        if let Some(commit) = last_commit.filter(|_| has_batches) {
+        if let Some(commit) = last_commit
+            && has_batches
+        {
             let _ = timeout(COMMIT_WAIT, commit).await;
             gather(callers, || queue.len()).await;
         }

@@ -206,7 +206,7 @@ impl Leadership {
             let leads = metrics.state == ServerState::Leader;
             leads.then(|| LeaderTerm::new(metrics.current_term, self.0.node))
         };
-        term.filter(|_| self.current_leader() == CurrentLeader::ThisNode)
+        if self.current_leader() == CurrentLeader::ThisNode { term } else { None }
     }
 
     /// For how long a node has not answered this one as its follower.

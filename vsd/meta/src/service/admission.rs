@@ -272,7 +272,7 @@ impl MetaNode {
                 Err(Reason::NodeInIncarnation { node, incarnation: me.incarnation }.into())
             }
             _ => {
-                let key = Some(key_of(join)?).filter(|_| is_older);
+                let key = is_older.then_some(key_of(join)?);
                 let readmit = Command::NodeReadmit { node, addr: join.addr.clone(), key };
                 self.proposals.propose(CommandOrigin::Node, readmit).await?.into_result()
             }

@@ -437,7 +437,7 @@ impl ClusterMonitor {
         if leads == CurrentLeader::Unknown {
             state.last_election_ms = None;
             self.apply_probes(&mut state.members);
-        } else if let Some(last) = elected.last.filter(|_| has_seen_election) {
+        } else if has_seen_election && let Some(last) = elected.last {
             state.last_election_ms = state.last_election_ms.or(Some(as_millis(last.elapsed())));
         }
 
@@ -527,8 +527,9 @@ impl ClusterMonitor {
             Some((at, state)) => (at.elapsed(), state),
             None => (Duration::MAX, self.build_from_log(metrics)?),
         };
-        state.age_ms = Some(as_millis(age)).filter(|_| age < Duration::MAX);
-        let elected_ms = state.last_election_ms.filter(|_| state.term == metrics.current_term);
+        state.age_ms = (age < Duration::MAX).then(|| as_millis(age));
+        let elected_ms =
+            if state.term == metrics.current_term { state.last_election_ms } else { None };
         state.last_election_ms = elected_ms.map(|ms| ms.saturating_add(as_millis(age)));
 
         if age > STATE_MAX_AGE {

@@ -221,7 +221,10 @@ impl MetaNode {
     pub(super) fn sole_voter(&self) -> Option<NodeId> {
         let members = self.leadership.metrics().membership_config;
         let mut voters = members.voter_ids();
-        voters.next().filter(|_| voters.next().is_none()).map(NodeId)
+        match (voters.next(), voters.next()) {
+            (Some(only), None) => Some(NodeId(only)),
+            _ => None,
+        }
     }
 
     fn keeps_journal(&self) -> bool {

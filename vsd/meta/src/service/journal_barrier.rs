@@ -95,6 +95,9 @@ impl JournalBarrier {
             return Err(Failure::new(ErrorCode::Busy, "the metadata journal is not written yet")
                 .because("its disk is slow, or is spinning up"));
         };
-        now.failure.clone().filter(|_| !now.durable.covers(mark)).map_or(Ok(()), Err)
+        match &now.failure {
+            Some(failure) if !now.durable.covers(mark) => Err(failure.clone()),
+            _ => Ok(()),
+        }
     }
 }

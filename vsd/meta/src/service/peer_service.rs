@@ -194,7 +194,7 @@ impl peer_server::Peer for PeerService {
         // The contact is recorded before the entries are durable, which may take long.
         if append.vote.committed && append.vote >= self.0.leadership.metrics().vote {
             self.0.guard.forget_peers();
-            let committed = append.leader_commit.filter(|_| message.settled);
+            let committed = if message.settled { append.leader_commit } else { None };
             self.0.leadership.record_leader_contact(message.quorum_ms, committed, self.0.applied());
         }
         Ok(encode_reply(&self.0.raft.append_entries(append).await))

@@ -283,9 +283,9 @@ impl Fsck<'_> {
 
         let after = self.scan(dir, self.args.deep, fault.is_some() && !is_fixed)?;
         for issue in before.flaws.iter().filter(|issue| !after.flaws.contains(issue)) {
-            findings.push(match issue.remedy().filter(|_| is_fixed) {
-                Some(remedy) => Finding::from_issue(dir.id, issue).fixed(remedy),
-                None => Finding::from_issue(dir.id, issue),
+            findings.push(match issue.remedy() {
+                Some(remedy) if is_fixed => Finding::from_issue(dir.id, issue).fixed(remedy),
+                _ => Finding::from_issue(dir.id, issue),
             });
         }
         if let Some(reason) = fault {

@@ -215,7 +215,10 @@ impl Plan {
 
     fn find_newer_peer(&self, peers: &[NodeProbe]) -> Option<Loss> {
         let StagedSummary { addrs, last, is_sole_voter, .. } = &self.summary;
-        let newest = peers.iter().max_by_key(|peer| peer.applied).filter(|_| *is_sole_voter)?;
+        if !is_sole_voter {
+            return None;
+        }
+        let newest = peers.iter().max_by_key(|peer| peer.applied)?;
         let seen = newest.applied.filter(|applied| applied > last)?;
 
         let addr = addrs.get(&newest.node)?.clone();
@@ -299,7 +302,7 @@ fn lock_dirs(config: &Config) -> Result<Vec<Flock<File>>, Failure> {
 /// that is named on the command line may not.
 fn identify(survey: &DiskSurvey, are_named: bool) -> Result<OwnDisks, Failure> {
     let is_any_absent = survey.dirs.iter().any(|dir| dir.owner().is_none());
-    let disks = survey.own_disks().filter(|_| !(are_named && is_any_absent));
+    let disks = if are_named && is_any_absent { None } else { survey.own_disks() };
 
     disks.ok_or_else(|| {
         let mut failure = Failure::new(
@@ -389,7 +392,9 @@ fn print_start_hint(saved_config: Option<&Path>, names_dirs: bool, is_service: b
 
 #[allow(clippy::print_stderr, reason = "what to do next")]
 fn print_later_steps(summary: &StagedSummary, owner: JournalOwner) {
-    if let Some(addr) = summary.addrs.get(&owner.node).filter(|_| summary.addrs.len() > 1) {
+    if summary.addrs.len() > 1
+        && let Some(addr) = summary.addrs.get(&owner.node)
+    {
         eprintln!(
             "hint: restart the other nodes as before but with `--join {addr}`; they keep their chunks"
         );

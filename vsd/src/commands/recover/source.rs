@@ -70,8 +70,10 @@ impl<'a> Sources<'a> {
     pub(super) fn read(survey: &'a DiskSurvey, meta_dir: &Path) -> Result<Self, Failure> {
         check_readable(survey, ReadHints::OF_NODE)?;
         let journal = Replay::longest(&survey.files());
-        let data_dir = SalvagedMetadata::open(meta_dir)
-            .filter(|_| !recovery_mark::is_outdated(meta_dir, survey));
+        let mut data_dir = SalvagedMetadata::open(meta_dir);
+        if data_dir.is_some() && recovery_mark::is_outdated(meta_dir, survey) {
+            data_dir = None;
+        }
         if journal.is_none() && data_dir.is_none() {
             return Err(no_journal(survey));
         }
@@ -116,7 +118,7 @@ impl<'a> Sources<'a> {
     }
 
     fn chosen_data_dir(&self) -> Option<&SalvagedMetadata> {
-        self.data_dir.as_ref().filter(|_| self.newer_journal().is_none())
+        if self.newer_journal().is_none() { self.data_dir.as_ref() } else { None }
     }
 
     pub(super) fn uses_journal(&self) -> bool {

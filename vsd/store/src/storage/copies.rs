@@ -87,7 +87,9 @@ impl<D: Disk + 'static> ReconcilerHost for ChunkStore<D> {
     }
 
     async fn throttle(&self, bytes: u64) {
-        if let Some(policy) = self.policy.as_ref().filter(|_| bytes > 0) {
+        if bytes > 0
+            && let Some(policy) = self.policy.as_ref()
+        {
             sleep_until(self.throttle.reserve(bytes, policy.copy_bytes_per_s())).await;
         }
     }

@@ -128,7 +128,7 @@ impl<'a> Disks<'a> {
     fn measure(&mut self, full_percent: u8) {
         let room = |dir: &&Dir| {
             let is_healthy = dir.write_preference().0 == WritePreference::Healthy;
-            dir.health().available_bytes(full_percent).filter(|_| is_healthy).unwrap_or(0)
+            if is_healthy { dir.health().available_bytes(full_percent).unwrap_or(0) } else { 0 }
         };
         self.room_bytes = self.dirs.iter().map(room).collect();
     }

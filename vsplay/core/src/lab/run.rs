@@ -234,8 +234,11 @@ fn transfer(transfers: &mut BTreeMap<FetchId, Transfer>, links: &[Link], now_s: 
             .collect();
         let bps =
             (link.rate_bps(now_s) / active.len().max(1) as f64).min(link.profile.connection_bps());
+        if bps <= 0.0 {
+            continue;
+        }
 
-        for (&fetch, transfer) in active.into_iter().filter(|_| bps > 0.0) {
+        for (&fetch, transfer) in active {
             transfer.bits += bps * TICK.as_secs_f64().min(now_s - transfer.first_byte_s);
             let bytes = whole_bytes(transfer.bits);
             events.push(if bytes < transfer.total_bytes {

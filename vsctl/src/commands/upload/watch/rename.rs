@@ -27,9 +27,10 @@ pub(super) async fn follow(
 ) -> Result<(), Failure> {
     let request = v1::GetVideoRequest { video: id.to_owned(), ..Default::default() };
     let video = app.query(request, rpc!(meta.get_video)).await?.video.unwrap_or_default();
-    let Some(settings) =
-        video.settings.as_ref().filter(|_| video.status() != v1::VideoStatus::Trashed)
-    else {
+    if video.status() == v1::VideoStatus::Trashed {
+        return Ok(());
+    }
+    let Some(settings) = video.settings.as_ref() else {
         return Ok(());
     };
 

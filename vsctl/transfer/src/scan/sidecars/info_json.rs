@@ -178,9 +178,11 @@ fn chapters(listed: &Value) -> Vec<Chapter> {
 fn marks(fields: &Fields) -> Option<Vec<Mark>> {
     let read = |segment: &Value| {
         let is_skipped = segment["type"].as_str().is_none_or(|action| action == "skip");
+        if !is_skipped {
+            return None;
+        }
         Some(Mark {
-            kind: MarkKind::of_sponsorblock(segment["category"].as_str()?)
-                .filter(|_| is_skipped)?,
+            kind: MarkKind::of_sponsorblock(segment["category"].as_str()?)?,
             start_ms: milliseconds(&segment["start_time"])?,
             end_ms: milliseconds(&segment["end_time"])?,
         })

@@ -50,7 +50,8 @@ fn parse(text: &str) -> Result<Nfo, String> {
     let mut nfo = parse_block(blocks.next().unwrap_or_default())?;
 
     // A file with several episodes has a block for each.
-    let further = blocks.filter(|_| *root == "episodedetails").take(EPISODES_MAX - 1);
+    let further_max = if *root == "episodedetails" { EPISODES_MAX - 1 } else { 0 };
+    let further = blocks.take(further_max);
     for next in further.map_while(|block| parse_block(block.trim_start()).ok()) {
         nfo.title = joined(nfo.title, " / ", next.title, TITLE_CHARS_MAX);
         nfo.plot = joined(nfo.plot, "\n\n", next.plot, DESCRIPTION_CHARS_MAX);

@@ -37,7 +37,7 @@ pub(crate) fn pictures(
     let own = |word: &str| first_picture(&beside, &[&format!("{stem}-{word}")]);
     let has_few = listings.count_videos(folder) <= FOLDER_POSTER_VIDEOS_MAX;
     let is_films_folder = naming.kind == VideoKind::Film && (has_few || has_one_film(folder));
-    let of_film = |names| first_picture(&beside, names).filter(|_| is_films_folder);
+    let of_film = |names| if is_films_folder { first_picture(&beside, names) } else { None };
     let of_series = |names: &[&str]| first_picture(series.as_ref()?, names);
 
     let poster = poster(stem, &beside, has_few || is_films_folder);
@@ -47,8 +47,14 @@ pub(crate) fn pictures(
             Artwork::Backdrop => own("backdrop").or_else(|| of_film(BACKDROP_NAMES)),
             Artwork::SeriesPoster => of_series(POSTER_NAMES),
             Artwork::SeriesBackdrop => of_series(BACKDROP_NAMES),
-            Artwork::SeasonPoster => of_series(&[&artwork.name_in_series_folder(naming.season)?])
-                .or_else(|| first_picture(&beside, POSTER_NAMES).filter(|_| is_season(folder))),
+            Artwork::SeasonPoster => {
+                let named = of_series(&[&artwork.name_in_series_folder(naming.season)?]);
+                if named.is_none() && is_season(folder) {
+                    first_picture(&beside, POSTER_NAMES)
+                } else {
+                    named
+                }
+            }
         });
         Some((Some(artwork), path?))
     });

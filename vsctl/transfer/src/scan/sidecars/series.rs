@@ -45,10 +45,10 @@ pub(crate) fn is_season(folder: &Path) -> bool {
 
 /// Returns the parent of `folder`. A relative path stays relative, so that it matches the paths found by the folder scan.
 fn above(folder: &Path) -> PathBuf {
-    folder
-        .parent()
-        .filter(|_| folder.file_name().is_some())
-        .map_or_else(|| folder.join(".."), Path::to_owned)
+    match folder.parent() {
+        Some(parent) if folder.file_name().is_some() => parent.to_owned(),
+        _ => folder.join(".."),
+    }
 }
 
 fn name_of(folder: &Path) -> String {

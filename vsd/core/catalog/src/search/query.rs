@@ -146,7 +146,9 @@ impl Query {
 
         let all_in = |field, terms| Step::Index(Clause { field, terms, must_be_near: false });
         let mut steps = vec![Step::Names, Step::Playlists];
-        if let Some(date) = TypedDate::parse(&self.words()).filter(|_| !self.has_quotes) {
+        if !self.has_quotes
+            && let Some(date) = TypedDate::parse(&self.words())
+        {
             // The numbers of a day are in the names of many other files.
             let at = usize::from(!matches!(date.period, Period::Day(_)));
             steps.insert(at, Step::Recorded(date));

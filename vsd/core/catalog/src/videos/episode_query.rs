@@ -44,7 +44,9 @@ impl EpisodeQuery {
                 .last()
                 .filter(|last| others.last() == Some(last))
                 .and_then(|last| last.parse().ok());
-            others.pop_if(|_| episode.is_some());
+            if episode.is_some() {
+                others.pop();
+            }
         }
         let is_about_episodes = others.len() < words.len();
         let label_end =

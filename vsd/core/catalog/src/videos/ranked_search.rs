@@ -110,7 +110,8 @@ struct FuzzyTerm<'a> {
 
 impl<'a> FuzzyTerm<'a> {
     fn new(term: &'a Term) -> Self {
-        let misspelt = TypoMatcher::new(&term.words).filter(|_| term.is_prefix).map(|word| {
+        let typos = if term.is_prefix { TypoMatcher::new(&term.words) } else { None };
+        let misspelt = typos.map(|word| {
             let halves = word.halves().map(|half| WordMatcher::new(vec![half]));
             (word, halves)
         });

@@ -418,7 +418,7 @@ impl Catalog {
                     shrinkable_bytes: shrinkable_share(asset, physical_bytes),
                     is_damaged: asset.damaged,
                     is_misplaced: asset.has_misplaced_replicas(),
-                    spare_members: spare.filter(|_| asset.tier().is_none()),
+                    spare_members: if asset.tier().is_none() { spare } else { None },
                     stored_tracks: asset.stored_tracks().count().try_into().unwrap_or(u16::MAX),
                     tiering: Tiering::of(asset).map(Box::new),
                     has_picture: video.is_some() || asset.track(POSTER_TRACK).is_some(),

@@ -62,7 +62,9 @@ impl Catalog {
         for (_, asset, _) in self.assets_seen(visibility) {
             let wanted = asset.facts.wanted_tier();
             let is_moving = wanted != asset.facts.tier && !asset.is_damaged;
-            if let Some(tier) = wanted.filter(|_| is_moving) {
+            if let Some(tier) = wanted
+                && is_moving
+            {
                 usage.entry(tier).or_default().arriving.add_estimated(asset);
             }
 

@@ -211,10 +211,11 @@ impl VideoSummary {
         }
 
         let Naming { title, series, season, episode, film, edition, part, extra_of, .. } = &naming;
-        let cut = film.as_ref().filter(|_| part.is_some()).map(|film| match edition {
-            Some(edition) => format!("{film} - {edition}"),
-            None => film.clone(),
-        });
+        let cut = match (film, part, edition) {
+            (Some(film), Some(_), Some(edition)) => Some(format!("{film} - {edition}")),
+            (Some(film), Some(_), None) => Some(film.clone()),
+            _ => None,
+        };
         let whole = series.as_ref().or(cut.as_ref());
         let name_key = NaturalKey::of(&sort_name(whole.or(extra_of.as_ref()).unwrap_or(title)));
         let step = Step {

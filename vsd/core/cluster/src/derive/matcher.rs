@@ -333,7 +333,7 @@ impl Source {
 
     fn box_bytes(&self, start: u64, kind: [u8; 4]) -> Option<u64> {
         let header = &self.window[self.index_of(start)?..];
-        u32_at(header, 0).filter(|_| header.get(4..8) == Some(&kind)).map(u64::from)
+        if header.get(4..8) == Some(&kind) { u32_at(header, 0).map(u64::from) } else { None }
     }
 }
 

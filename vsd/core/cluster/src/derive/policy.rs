@@ -60,5 +60,8 @@ pub fn shrinkable_bytes(asset: &AssetRecord) -> Option<u64> {
         return None;
     }
     // Shrinking would have to fetch all of it from its tier.
-    expected_saving(original.bytes, others).filter(|_| asset.tier().is_none())
+    if asset.tier().is_some() {
+        return None;
+    }
+    expected_saving(original.bytes, others)
 }

@@ -57,7 +57,10 @@ impl GcCandidates {
         });
 
         let retention = NodeRetention::new(state.view(), node)?;
-        for (&asset, &tally) in stored.iter().take_while(|_| !is_stopping()) {
+        for (&asset, &tally) in stored.iter() {
+            if is_stopping() {
+                break;
+            }
             if self.clean.contains_key(&asset) {
                 continue;
             }

@@ -139,7 +139,7 @@ impl<'a> FillModel<'a> {
     fn of(nodes: &[LayoutNode], disks: &ClusterDisks<'a>) -> Option<Self> {
         let usage: Vec<_> = nodes
             .iter()
-            .map(|node| disks.usage.get(&node.id).filter(|_| accepts_chunks(node)))
+            .map(|node| if accepts_chunks(node) { disks.usage.get(&node.id) } else { None })
             .collect();
         let sum = |of: fn(&DiskUsage) -> u64| {
             usage.iter().flatten().fold(0, |sum: u64, usage| sum.saturating_add(of(usage)))

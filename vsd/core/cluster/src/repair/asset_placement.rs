@@ -55,7 +55,7 @@ impl<'a> AssetPlacement<'a> {
         };
         let at = target
             .and_then(|target| layouts.iter().position(|layout| layout.epoch == target.epoch));
-        at.filter(|_| self.is_placeable()).unwrap_or(0)
+        if self.is_placeable() { at.unwrap_or(0) } else { 0 }
     }
 
     /// The layouts of one of its groups. `to` is the index of the target layout.
@@ -68,7 +68,7 @@ impl<'a> AssetPlacement<'a> {
         let layouts = self.epochs.layouts();
 
         // A newer layout that is not the target yet still has better locations than a node that is gone.
-        let fallback_layout = layouts.last().filter(|_| to + 1 < layouts.len());
+        let fallback_layout = if to + 1 < layouts.len() { layouts.last() } else { None };
         GroupPlacement {
             group,
             placed_layout: &layouts[0],

@@ -190,7 +190,10 @@ fn next_step_of(
     job: &JobRecord,
     open: &[JobRecord],
 ) -> Result<Option<NodeJobStep>, TableError> {
-    let Some(node) = job.node.filter(|_| job.is_node_job()) else { return Ok(None) };
+    if !job.is_node_job() {
+        return Ok(None);
+    }
+    let Some(node) = job.node else { return Ok(None) };
     let waits = open.iter().any(|other| Some(other.id) == job.depends_on);
     let is_empty = || view.first_epoch_placing_on(node).map(|epoch| epoch.is_none());
 

@@ -604,7 +604,7 @@ mod tests {
             for (node, chunk) in group.replica_locations(&target) {
                 prop_assert!(plan.waiting_for.contains(&node) != (up(node) && after.contains(&(node, chunk.hash))));
             }
-            if let Some(fallback) = fallback.filter(|_| !plan.waiting_for.is_empty() && plan.health != GroupHealth::Healthy) {
+                if let Some(fallback) = fallback && !plan.waiting_for.is_empty() && plan.health != GroupHealth::Healthy {
                 let all_there = |(node, chunk): (NodeId, &ChunkRef)| !up(node) || after.contains(&(node, chunk.hash));
                 prop_assert!(group.replica_locations(fallback).all(all_there));
             }

@@ -357,9 +357,9 @@ impl NodeHost for TestCluster {
             let is_applied = crash_at.is_none_or(|(_, applied)| applied);
             (is_applied.then(|| inner.meta.run(command)), crash_at.is_some())
         };
-        match response.filter(|_| !crash_at) {
-            Some(response) => Ok(response),
-            None => pending().await,
+        match response {
+            Some(response) if !crash_at => Ok(response),
+            _ => pending().await,
         }
     }
 
@@ -392,7 +392,10 @@ impl NodeHost for TestCluster {
         }
         inner.tallying.remove(&query.asset);
         inner.queried.insert(query.asset);
-        let chunks = inner.chunks_of.get(&query.asset).filter(|_| inner.gives_tallies)?;
+        if !inner.gives_tallies {
+            return None;
+        }
+        let chunks = inner.chunks_of.get(&query.asset)?;
         Some(chunks.iter().filter(|chunk| inner.held[*chunk].1.contains(&query.node)).collect())
     }
 

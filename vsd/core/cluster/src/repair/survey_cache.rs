@@ -138,7 +138,8 @@ impl SurveyCache {
         outdated.append(&mut self.revisit);
         outdated.extend(failed.iter().map(|(asset, _)| asset));
         let mut survey = Survey::new(failed, task_limit);
-        survey.early_repairs = early_repairs.filter(|_| outdated.len() >= LONG_SURVEY_ASSETS_MIN);
+        survey.early_repairs =
+            if outdated.len() >= LONG_SURVEY_ASSETS_MIN { early_repairs } else { None };
         self.inspect(host, context, state, &outdated, &mut survey).await?;
 
         let urgent = self.most_urgent(&outdated, task_limit);

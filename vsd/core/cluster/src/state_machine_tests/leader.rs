@@ -263,7 +263,8 @@ impl PlaybackFingerprint {
 
             // Only adding or removing a track may change what plays.
             let mut expected = was.plays.clone();
-            match (command, expected.as_mut().filter(|_| was.version < is.version)) {
+            let plays = if was.version < is.version { expected.as_mut() } else { None };
+            match (command, plays) {
                 (Command::TrackCommit { asset, track, .. }, Some(plays)) if asset == id => {
                     let (.., segments) =
                         is.plays.iter().flatten().next_back().expect("it has tracks");

@@ -128,7 +128,7 @@ pub(crate) async fn record_check(
 ) -> Result<bool, Failure> {
     let has_causes = host.local_state().view().upgrade()?.supports(Feature::Recovery);
     let lost = loss.as_ref().map(|loss| loss.object);
-    let cause = loss.and_then(|loss| loss.cause).filter(|_| has_causes);
+    let cause = if has_causes { loss.and_then(|loss| loss.cause) } else { None };
 
     let is_known = asset.lost_object == lost && asset.objects.loss_cause == cause;
     if is_known && asset.objects.failed_read.is_none() {
@@ -143,7 +143,10 @@ pub(crate) async fn record_check(
         None => TierCommand::ObjectsChecked { asset: asset.id, version, lost },
     };
     let is_recorded = host.propose(checked.into()).await?.into_result().is_ok();
-    if let Some(id) = lost.filter(|_| is_recorded && asset.lost_object != lost) {
+    if let Some(id) = lost
+        && is_recorded
+        && asset.lost_object != lost
+    {
         host.on_event(RepairEvent::ObjectLost(ObjectKey { asset: asset.id, id }));
     }
     Ok(is_recorded)

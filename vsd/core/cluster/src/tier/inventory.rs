@@ -47,7 +47,7 @@ impl Inventory {
         let mut known_losses = Vec::new();
         for_each_asset_in(client.host, &state, tier.id, |asset| {
             let marked = asset.lost_object.or(asset.objects.failed_read);
-            let mut suspect = marked.filter(|_| asset.tier() == Some(tier.id));
+            let mut suspect = if asset.tier() == Some(tier.id) { marked } else { None };
             for object in objects_of(&state.view(), asset, tier.id)? {
                 if sizes.remove(&object.key) != Some(object.bytes(tier.is_encrypted())) {
                     suspect = Some(object.key.id);

@@ -179,7 +179,10 @@ fn count_by_tallies(
     stored: &Stored,
 ) -> Option<AssetCopies> {
     let is_intact = stored.damaged.is_empty() && stored.suspect_causes == 0;
-    let (_, first) = stored.tallies.first().filter(|_| is_intact)?;
+    if !is_intact {
+        return None;
+    }
+    let (_, first) = stored.tallies.first()?;
     let holders_of = |tallies: &[(usize, ChunkTally)]| {
         let intact = tallies.iter().map(|(dir, _)| *dir).filter(|dir| !views[*dir].is_lost);
         let intact: Vec<_> = intact.collect();

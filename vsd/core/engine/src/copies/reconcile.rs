@@ -105,9 +105,8 @@ impl Triage {
         let chunks: u64 = stats.iter().map(|stats| stats.chunks).sum();
         let bytes: u64 = stats.iter().map(|stats| stats.chunk_bytes).sum();
         let mean_chunk_bytes = (bytes / chunks.max(1)).max(1);
-        let imbalance = find_imbalance(&views)
-            .filter(|_| rebuilds)
-            .map(|(dir, bytes)| (dir, bytes / mean_chunk_bytes));
+        let imbalance = if rebuilds { find_imbalance(&views) } else { None };
+        let imbalance = imbalance.map(|(dir, bytes)| (dir, bytes / mean_chunk_bytes));
 
         Self { views, copies, rebuilds, gathers, imbalance }
     }

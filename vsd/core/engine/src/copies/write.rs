@@ -71,7 +71,9 @@ impl ChunkWriter {
             let mut covered = answers.disks.clone();
             covered.extend(awaited.iter().map(|target| target.disk));
             let next = untried.iter().position(|target| !covered.contains(&target.disk));
-            if let Some(next) = next.filter(|_| covered.len() < wanted) {
+            if let Some(next) = next
+                && covered.len() < wanted
+            {
                 let target = untried.remove(next);
                 let may_give_up = !target.is_home && untried.iter().any(|other| !other.is_slow);
                 writes.push(begin_write(dirs, target, put.clone(), may_give_up).boxed());

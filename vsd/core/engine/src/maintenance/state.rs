@@ -320,10 +320,10 @@ impl MaintenanceState {
             last: self.scrub.last().cloned(),
             chunks_total: stats.chunks.max(chunks),
             bytes_total,
-            bytes_per_s: self.scrub_meter.bytes_per_s(now).filter(|_| running),
+            bytes_per_s: if running { self.scrub_meter.bytes_per_s(now) } else { None },
             bytes_per_s_max,
             is_rate_raised: running && bytes_per_s_max > self.config.scrub.bytes_per_s,
-            eta: self.scrub_meter.eta(now, bytes_total - bytes).filter(|_| running),
+            eta: if running { self.scrub_meter.eta(now, bytes_total - bytes) } else { None },
             next_in: next_in_ms.map(Duration::from_millis),
             damaged: stats.damaged,
             unreadable: self.counts.scrub_unreadable,
@@ -343,12 +343,12 @@ impl MaintenanceState {
             superblock: self
                 .superblock
                 .map(|at| (at.superblock, at.bytes_total - at.bytes_left, at.bytes_total)),
-            bytes_per_s: self.compact_meter.bytes_per_s(now).filter(|_| running),
+            bytes_per_s: if running { self.compact_meter.bytes_per_s(now) } else { None },
             bytes_per_s_max: self.config.compact_bytes_per_s,
-            eta: self
-                .superblock
-                .filter(|_| running)
-                .and_then(|at| self.compact_meter.eta(now, at.bytes_left)),
+            eta: match self.superblock {
+                Some(at) if running => self.compact_meter.eta(now, at.bytes_left),
+                _ => None,
+            },
             next_in: (self.compact.state() == RunState::Stopped)
                 .then(|| Duration::from_millis(rest_ms)),
             blocked_by: self.blocked_by.clone(),

@@ -293,7 +293,8 @@ impl<D: Disk + 'static> Runner<D> {
         let mut checked = Vec::new();
         for ((&key, bytes), result) in keys.iter().zip(lengths).zip(results.chain(failure.map(Err)))
         {
-            let bytes = bytes.filter(|_| !matches!(result, Err(ChunkReadError::NotFound)));
+            let is_missing = matches!(result, Err(ChunkReadError::NotFound));
+            let bytes = if is_missing { None } else { bytes };
             if let (Err(error), Some(_)) = (&result, bytes)
                 && self.reported.len() < DAMAGED_MAX
                 && self.reported.insert(key)
@@ -309,7 +310,10 @@ impl<D: Disk + 'static> Runner<D> {
     async fn compact_next<W: MaintenanceHost<Disk = D>>(&mut self, host: &W) {
         let (is_current, move_bytes) =
             host.with_state(|state| (state.superblock.is_some(), state.move_bytes()));
-        let Some(mut compaction) = self.compaction.take().filter(|_| is_current) else {
+        if !is_current {
+            self.compaction = None;
+        }
+        let Some(mut compaction) = self.compaction.take() else {
             self.compaction = find_candidate(host).await;
             return;
         };
@@ -338,7 +342,7 @@ fn end_pass(host: &impl MaintenanceHost, position: Option<ChunkKey>) {
         if is_current {
             state.end_pass(host.now(), host.wall_ms());
         }
-        state.scrub.last().filter(|_| is_current).cloned()
+        if is_current { state.scrub.last().cloned() } else { None }
     });
     if let Some(last) = &last {
         host.on_event(MaintenanceEvent::ScrubFinished(last));

@@ -32,7 +32,7 @@ impl KeyRing {
     /// The key that new data is encrypted with, if any.
     #[must_use]
     pub fn current(&self) -> Option<&StorageKey> {
-        self.keys.last().filter(|_| !self.writes_plain)
+        if self.writes_plain { None } else { self.keys.last() }
     }
 
     /// The key with this id.

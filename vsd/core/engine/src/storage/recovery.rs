@@ -222,7 +222,7 @@ pub(crate) fn recover<D: Disk>(
     state.index = Index::new(entries);
     drop(state);
 
-    let empty = empty.filter(|_| shared.read_only_reason().is_none());
+    let empty = if shared.read_only_reason().is_none() { empty } else { None };
     let next_number = numbers.last().map_or(1, |last| last + 1);
     Ok(RecoveredState {
         next_number,

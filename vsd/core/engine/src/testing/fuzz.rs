@@ -361,7 +361,7 @@ fn survives_open(bytes: &[u8]) -> bool {
         let key = put(asset, bytes.clone()).key();
         let got = engine.reader().get(&key).ok();
         assert!(
-            got == Some(bytes).filter(|_| nth != 1),
+            got == (nth != 1).then_some(bytes),
             "the neighbour's {nth}: {:?}",
             recovery.findings
         );

@@ -180,7 +180,8 @@ impl SimDiskState {
                 if let Some(left) = enospc_for_good_after {
                     *left -= fits;
                 }
-                *enospc_after = enospc_after.filter(|_| allowed >= piece).map(|left| left - fits);
+                *enospc_after =
+                    if allowed >= piece { enospc_after.map(|left| left - fits) } else { None };
 
                 if fits > 0 {
                     inode.blocks.insert(block);

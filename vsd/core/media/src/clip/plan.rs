@@ -78,9 +78,11 @@ fn first_start_us(picture: &Stream, range: Range<u64>) -> Result<u64, Failure> {
 
     // Browsers need a rendition of a clip that begins at a recovery point, so an IDR picture is better
     // if the track has them regularly.
-    let key_us = starts_us(FragmentStart::Key)
-        .find(|us| is_in_range(*us))
-        .filter(|_| picture.is_independent);
+    let key_us = if picture.is_independent {
+        starts_us(FragmentStart::Key).find(|us| is_in_range(*us))
+    } else {
+        None
+    };
     let start_us =
         key_us.or_else(|| starts_us(FragmentStart::RecoveryPoint).find(|us| is_in_range(*us)));
     start_us.ok_or_else(|| {

@@ -186,7 +186,10 @@ impl Revision<'_> {
     /// The description of the file. Streams that were not read again keep their notes.
     pub(super) fn source(&self, conversion: &Conversion) -> SourceInfo {
         let mut source = conversion.describe_source(true);
-        let Some(old) = self.asset.source.as_ref().filter(|_| self.scope == Scope::Faulty) else {
+        if self.scope != Scope::Faulty {
+            return source;
+        }
+        let Some(old) = self.asset.source.as_ref() else {
             return source;
         };
 
@@ -198,8 +201,10 @@ impl Revision<'_> {
             }
         }
 
-        let first = conversion.media.tracks.first().filter(|_| conversion.media.is_cut_in_packet);
-        if let Some(stream) = first.and_then(|plan| source.streams.get_mut(plan.stream)) {
+        if conversion.media.is_cut_in_packet
+            && let Some(first) = conversion.media.tracks.first()
+            && let Some(stream) = source.streams.get_mut(first.stream)
+        {
             stream.note = Some(DAMAGED.to_owned());
         }
         source

@@ -17,7 +17,9 @@ pub(crate) fn with_codec_config(init: &[u8], kind: &[u8; 4], config: &[u8]) -> O
     let in_stsd = |stsd: &[u8]| {
         let (stsd_fields, entries) = stsd.split_at_checked(STSD_FIELD_BYTES)?;
         let mut entries = boxes(entries);
-        let (entry_kind, entry) = entries.next().filter(|_| entries.next().is_none())?;
+        let (Some((entry_kind, entry)), None) = (entries.next(), entries.next()) else {
+            return None;
+        };
 
         let (entry_fields, children) = entry.split_at_checked(VISUAL_ENTRY_BYTES)?;
         let children = replace(children, &[kind], &|_| Some(config.to_vec()))?;

@@ -236,7 +236,8 @@ impl MediaPlaylist<'_> {
         let has_ended = self.window.has_ended;
         let is_recent =
             self.has_parts() && segment.time_us.end + PARTS_LISTED_US > self.window.end_us();
-        for (part, content) in segment.parts.iter().enumerate().filter(|_| is_recent) {
+        let listed_parts = if is_recent { &segment.parts[..] } else { &[] };
+        for (part, content) in listed_parts.iter().enumerate() {
             let duration = Seconds(content.duration_us());
             let name = LiveFile::Part(Place { sequence, part });
             let independent = if content.starts_with_key { ",INDEPENDENT=YES" } else { "" };

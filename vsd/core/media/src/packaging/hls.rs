@@ -142,7 +142,7 @@ fn audio_groups<'a>(all: &[Member<'a>], audience: Audience) -> Vec<AudioGroup<'a
         let member_for = |same_track: &[Member<'a>]| {
             let own = same_track.iter().find(|member| member.stream.codec.name == codec);
             let aac = same_track.iter().find(|member| member.stream.track.codec == "aac");
-            own.or(aac.filter(|_| audience == Audience::All)).copied()
+            if audience == Audience::All { own.or(aac).copied() } else { own.copied() }
         };
         let members = all.chunk_by(|a, b| a.label == b.label).filter_map(member_for).collect();
         let id = if groups.is_empty() { "audio".to_owned() } else { format!("audio-{codec}") };

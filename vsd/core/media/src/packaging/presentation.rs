@@ -192,7 +192,8 @@ impl Presentation {
             };
 
             // Later video tracks are cut where the first one is, so that players can switch.
-            let aligned = presentation.picture().filter(|_| track.kind == TrackKind::Video);
+            let aligned =
+                if track.kind == TrackKind::Video { presentation.picture() } else { None };
             let mut stream =
                 Stream::new(track.clone(), boundaries, aligned.map_or(&[], |first| &first.pieces));
 

@@ -119,8 +119,8 @@ impl Conversion {
         until: Until,
     ) -> Result<(), Interruption> {
         let host = writer.host;
-        while let Some(mut tracks) =
-            self.passes.last().filter(|_| !self.has_lost_all_video()).cloned()
+        while !self.has_lost_all_video()
+            && let Some(mut tracks) = self.passes.last().cloned()
         {
             if until == Until::VideoIsTranscoded && self.transcodes_video() {
                 return Ok(());
@@ -360,7 +360,8 @@ impl Conversion {
             let track = &plan.track.name;
             let why = error.to_string();
             let next = plan.clone().fallback(error == TrackError::HiddenStart);
-            if let Some(next) = next.filter(|_| !matches!(error, TrackError::Unusable(_))) {
+            let is_unusable = matches!(error, TrackError::Unusable(_));
+            if !is_unusable && let Some(next) = next {
                 self.announce_fallback(host, &next, &why);
                 again.push(next);
             } else {

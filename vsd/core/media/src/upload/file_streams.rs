@@ -18,7 +18,10 @@ pub fn tracks_of_streams<'a>(
 
     let track_of = |(at, stream): (usize, &SourceStream)| {
         // A stream that has failed later keeps its number.
-        let letter = letters[at].filter(|_| !stream.is_left_out())?;
+        if stream.is_left_out() {
+            return None;
+        }
+        let letter = letters[at]?;
         let number = letters[..at].iter().filter(|earlier| **earlier == Some(letter)).count();
         let name = format!("{letter}{number}");
         let track = tracks.iter().find(|it| it.name == name && it.kind != TrackKind::Hidden)?;

@@ -127,7 +127,7 @@ fn target_of(
     view: &View<'_>,
     record: &UploadRecord,
 ) -> Result<WriteTarget, Failure> {
-    let asset = view.asset(record.asset)?.filter(|_| !record.is_over());
+    let asset = if record.is_over() { None } else { view.asset(record.asset)? };
     let (asset, layout) =
         asset.zip(view.layout(record.since)?).ok_or_else(|| given_up("the upload has ended"))?;
 

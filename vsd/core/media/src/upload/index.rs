@@ -108,7 +108,10 @@ async fn index_asset(node: &impl NodeHost, asset: AssetId) -> Result<bool, Unava
         return Ok(true);
     };
     let is_readable = record.is_finished() && !record.damaged;
-    let Some(head) = record.into_head().filter(|_| is_readable) else { return Ok(false) };
+    if !is_readable {
+        return Ok(false);
+    }
+    let Some(head) = record.into_head() else { return Ok(false) };
 
     for track in &head.tracks {
         let missing = node.local_state().view().missing_index_pages(asset, track)?;

@@ -585,7 +585,9 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             rescue_tracks(node, &old, &self.sha256, sent).await;
 
         // Any other upload becomes a second video then, and the old one stays.
-        if let Some(obstacle) = obstacle.filter(|_| self.record.repair.target.is_some()) {
+        if let Some(obstacle) = obstacle
+            && self.record.repair.target.is_some()
+        {
             let why = "the video's subtitles or poster are currently unreadable, and a repair would \
                        lose them; start any nodes that are down, and check that its tier is reachable";
             let refusal = Failure::new(ErrorCode::Integrity, "the video was not repaired");

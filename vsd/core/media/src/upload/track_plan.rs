@@ -148,8 +148,12 @@ impl MediaPlan {
     /// Leaves out what the cluster cannot store yet of the date of recording and of captions.
     pub(crate) fn fit_source(&mut self, upgrade: &UpgradeRecord) {
         self.notes_captions = upgrade.supports(Feature::Captions);
-        self.source.recorded_offset_minutes.take_if(|_| !upgrade.supports(Feature::Kinds));
-        self.source.date.take_if(|_| !upgrade.supports(Feature::RecordedDates));
+        if !upgrade.supports(Feature::Kinds) {
+            self.source.recorded_offset_minutes = None;
+        }
+        if !upgrade.supports(Feature::RecordedDates) {
+            self.source.date = None;
+        }
     }
 
     /// Leaves out what a cluster cannot store before command version 9. The video is probed again
@@ -341,8 +345,10 @@ fn join_mono_pairs(probe: &Probe, tracks: &mut Vec<TrackPlan>, source: &mut Sour
     for (left, right) in probe.streams.iter().zip(probe.streams.iter().skip(1)) {
         let position = |stream: &Stream| tracks.iter().position(|plan| plan.stream == stream.index);
         let is_pair = left.channel_layout == LEFT_ONLY && right.channel_layout == RIGHT_ONLY;
-        let Some((left_at, right_at)) = position(left).zip(position(right)).filter(|_| is_pair)
-        else {
+        if !is_pair {
+            continue;
+        }
+        let Some((left_at, right_at)) = position(left).zip(position(right)) else {
             continue;
         };
 

@@ -136,11 +136,10 @@ impl Audiences {
         });
         let (refused, allowed): (Vec<_>, Vec<_>) =
             named.map(|account| account.id).partition(|id| kept_out.contains(id));
-        Ok(Some(
-            wanted
-                .filter(|_| refused.is_empty())
-                .unwrap_or_else(|| allowed.into_iter().map(Into::into).collect()),
-        ))
+        match wanted {
+            Some(wanted) if refused.is_empty() => Ok(Some(wanted)),
+            _ => Ok(Some(allowed.into_iter().map(Into::into).collect())),
+        }
     }
 
     /// `None` if it was removed.

@@ -168,7 +168,8 @@ mod tests {
         let mut queue = RefusalQueue::default();
         let mut written = Vec::new();
         for second in 0..7_200 {
-            for nth in (0..10).filter(|_| second < 3_600) {
+            let entries = if second < 3_600 { 10 } else { 0 };
+            for nth in 0..entries {
                 let facts = AuditFacts { from: format!("{second}.{nth}"), ..Default::default() };
                 queue.push(AuditEntry {
                     id: uuid::Uuid::nil(),

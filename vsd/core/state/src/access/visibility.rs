@@ -88,7 +88,8 @@ impl Visibility {
         if caller.has(Scope::Operate) {
             return Ok(Self::without_barriers(Reach::Everything));
         }
-        let holder = caller.holder().filter(|_| caller.is_guest() || caller.has(Scope::Read));
+        let may_read = caller.is_guest() || caller.has(Scope::Read);
+        let holder = if may_read { caller.holder() } else { None };
         let Some(TokenHolder { token, account }) = holder else {
             return Ok(Self::without_barriers(Reach::Nothing));
         };

@@ -232,7 +232,7 @@ fn load_part(
     };
 
     let is_named = track.parts.get(no as usize).is_some_and(|named| named.hash == Hash::of(&bytes));
-    let part = Part::decode(&bytes).ok().filter(|_| is_named);
+    let part = if is_named { Part::decode(&bytes).ok() } else { None };
     Ok(part.ok_or_else(|| MetadataIssue::PartMismatch { asset: id, track: track.name.clone(), no }))
 }
 

@@ -171,7 +171,8 @@ fn every_epoch_that_an_asset_needs_is_kept(
         expected = epoch.next();
         assert_eq!((layout.epoch, layout.check(), layout.slots().len()), (epoch, Ok(()), SLOTS));
 
-        for node in layout.nodes.iter().filter(|_| used.contains(&epoch)) {
+        let nodes_in_use = if used.contains(&epoch) { &layout.nodes[..] } else { &[] };
+        for node in nodes_in_use {
             let record = &nodes[&node.id];
             let is_removed = record.removed && !record.lost;
             assert!(

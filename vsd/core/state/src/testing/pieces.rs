@@ -54,7 +54,10 @@ pub fn commands(view: View<'_>, asset: &AssetRecord, name: &str, act: PieceAct) 
 
     let key = RenditionKey { asset: asset.id, name: name.to_owned() };
     let is_known = view.upgrade().expect("readable").supports(Feature::Pieces);
-    all.into_iter().filter(|_| is_known).map(|command| Command::piece(&key, command)).collect()
+    if !is_known {
+        return Vec::new();
+    }
+    all.into_iter().map(|command| Command::piece(&key, command)).collect()
 }
 
 pub fn lease(piece: u32) -> LeaseId {

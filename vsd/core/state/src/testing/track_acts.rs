@@ -41,7 +41,7 @@ pub fn commands(view: View<'_>, act: &TrackAct) -> Vec<Command> {
             Command::TrackBegin {
                 asset,
                 node: NodeId(node),
-                job: job.filter(|_| has_job).map(|job| job.id),
+                job: if has_job { job.map(|job| job.id) } else { None },
             }
         }
         TrackAct::Renew { behind } => {

@@ -107,7 +107,7 @@ fn show(gateway: &Gateway, call: &Call, form: &LoginForm, note: Markup) -> Respo
     let provider = gateway.access.logins.provider.as_ref();
     let is_open = registration_in(&gateway.node.meta.local().view()) == Ok(Registration::Open);
     // Back leads here after a log-in, which must not look like its end.
-    let holder = call.caller.holder().filter(|_| call.caller.viewer().is_some());
+    let holder = if call.caller.viewer().is_some() { call.caller.holder() } else { None };
 
     let content = html! {
         form.fields.login method="post" action="/login" {

@@ -246,7 +246,8 @@ async fn apply(
         }
         PersonAction::Save => {
             // The page shows a rounded quota, which must not replace the exact one.
-            let typed = form.quota.as_deref().filter(|_| form.quota != before.map(quota_text));
+            let typed =
+                if form.quota == before.map(quota_text) { None } else { form.quota.as_deref() };
             request.quota_bytes = typed.map(parse_quota).transpose()?;
             AccountAction::Set
         }

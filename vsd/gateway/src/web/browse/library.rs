@@ -193,7 +193,7 @@ fn empty_trash_button(params: &LibraryParams) -> Markup {
 /// The tabs for the order, and for whoever uploads one for their own videos.
 fn orders(call: &Call, params: &LibraryParams) -> Markup {
     let first_page = LibraryParams { page: None, ..params.clone() };
-    let uploader = call.caller.holder().filter(|_| call.caller.has(Scope::Upload));
+    let uploader = if call.caller.has(Scope::Upload) { call.caller.holder() } else { None };
     html! {
         nav.tabs aria-label="Order" {
             @for (label, tab) in ORDERS {

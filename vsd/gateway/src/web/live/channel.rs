@@ -97,7 +97,9 @@ pub(crate) async fn control(
 ) -> Reply {
     let id = own_channel(&gateway, &call, &name).await?.id;
     let back = urls::channel_settings(&id);
-    if let Some((title, consequence)) = form.action.question().filter(|_| !form.confirmed) {
+    if !form.confirmed
+        && let Some((title, consequence)) = form.action.question()
+    {
         let question = Question { title, consequence, yes: title, back: &back };
         return Ok(question.ask(&call, &ChannelForm { confirmed: true, ..form }));
     }

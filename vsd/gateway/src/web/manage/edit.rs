@@ -183,7 +183,10 @@ async fn find_shortfall(
     video: &v1::Video,
     form: &VideoForm,
 ) -> Option<v1::Shortfall> {
-    let viewers = form.new_viewers(&VideoForm::of(video)).filter(|_| !form.anyway)?;
+    if form.anyway {
+        return None;
+    }
+    let viewers = form.new_viewers(&VideoForm::of(video))?;
     let request = v1::SetViewersRequest {
         video: video.id.clone(),
         private: matches!(viewers, NewViewers::Chosen(_)),

@@ -164,15 +164,15 @@ impl VideoForm {
         }
 
         let details = if self.with_details { self } else { before };
-        let kind = self.kind.as_deref().filter(|_| self.kind != before.kind);
+        let kind = if self.kind == before.kind { None } else { self.kind.as_deref() };
         Ok(VideoPatch {
             kind: kind.map(VideoKind::parse).transpose()?,
             edition: changed(details.edition.trim(), before.edition.trim()),
             extra_of: changed(details.extra_of.trim(), before.extra_of.trim()),
             series: changed(self.series.trim(), &before.series),
-            season: self.season.filter(|_| self.season != before.season),
-            episode: self.episode.filter(|_| self.episode != before.episode),
-            year: self.year.filter(|_| self.year != before.year),
+            season: if self.season == before.season { None } else { self.season },
+            episode: if self.episode == before.episode { None } else { self.episode },
+            year: if self.year == before.year { None } else { self.year },
             recorded: new_lines(&self.recorded, &before.recorded)
                 .first()
                 .map(|day| parse_date(day))
@@ -215,7 +215,10 @@ impl VideoForm {
     pub(super) fn new_viewers(&self, before: &Self) -> Option<NewViewers> {
         let ticked: BTreeSet<_> = self.viewer.iter().collect();
         let is_same = self.audience == before.audience && ticked == before.viewer.iter().collect();
-        match self.audience.filter(|_| !is_same)? {
+        if is_same {
+            return None;
+        }
+        match self.audience? {
             Audience::Everyone => Some(NewViewers::Everyone),
             Audience::Chosen => Some(NewViewers::Chosen(self.viewer.clone())),
         }

@@ -157,7 +157,9 @@ async fn ask_about_series(
 
     let mut video = Vec::new();
     let mut offset = Some(0);
-    while let Some(from) = offset.filter(|_| video.len() < PAGE_ITEMS_MAX as usize) {
+    while let Some(from) = offset
+        && video.len() < PAGE_ITEMS_MAX as usize
+    {
         let first_page = v1::BrowseRequest::of(v1::Shelf::Series, series, PAGE_ITEMS_MAX);
         let request = v1::BrowseRequest { offset: from, ..first_page };
         let listed = gateway.library().browse(&call.caller, request).await?;
@@ -216,7 +218,10 @@ async fn changeable(
             Err(failure) => return Err(failure),
         }
     }
-    refusal.filter(|_| own.is_empty()).map_or(Ok(own), Err)
+    match refusal {
+        Some(refusal) if own.is_empty() => Err(refusal),
+        _ => Ok(own),
+    }
 }
 
 async fn check_one(

@@ -82,7 +82,7 @@ pub(crate) async fn page(
     Fields(form): Fields<TrimForm>,
 ) -> Reply {
     let screen = own_screen(&gateway, &call, &name).await?;
-    let has_other_content = ![0, screen.video.revision].contains(&form.revision);
+    let has_other_content = form.revision != 0 && form.revision != screen.video.revision;
     let form = if has_other_content { TrimForm::default() } else { form };
     Ok(show(&call, &screen, &form, Markup::default()))
 }

@@ -247,7 +247,7 @@ impl<'a> Cards<'a> {
             url,
             title,
             second_line,
-            picture: self.picture(&video.id, PictureRole::Still).filter(|_| has_picture),
+            picture: if has_picture { self.picture(&video.id, PictureRole::Still) } else { None },
             overlay: html! { span.corner { (state_of(video)) } (progress_in(video)) },
             is_watched: video.watched,
         }

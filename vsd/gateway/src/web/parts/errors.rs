@@ -28,7 +28,7 @@ pub(crate) async fn problems_as_pages(call: Call, request: Request, next: Next) 
     }
 
     // A form cannot be sent again by a redirect.
-    let asked = request.uri().path_and_query().filter(|_| request.method().is_safe());
+    let asked = if request.method().is_safe() { request.uri().path_and_query() } else { None };
     let asked = asked.map_or("/".to_owned(), ToString::to_string);
     let is_embedded = request.uri().path().ends_with("/embed");
 
@@ -94,7 +94,8 @@ fn explain(failure: &Failure) -> (String, Vec<String>) {
         failure.code,
         Conflict | Denied | Invalid | Limited | MediaRejected | NoSpace | Unauthenticated
     );
-    let Some(what) = for_people(&failure.what).filter(|_| is_about_the_request) else {
+    let specific = if is_about_the_request { for_people(&failure.what) } else { None };
+    let Some(what) = specific else {
         return (what.to_owned(), vec![advice.to_owned()]);
     };
 

@@ -102,10 +102,8 @@ impl<'a> Frame<'a> {
 
     fn answer(&self, call: &Call, body: Markup, ancestors: &str) -> Response {
         let page = html! { (DOCTYPE) html lang="en" { head { (self.head(call)) } (body) } };
-        let main_at = page
-            .0
-            .find(MAIN_TAG)
-            .filter(|_| call.caller.has(Scope::Operate) && !self.lists_problems);
+        let has_banner = call.caller.has(Scope::Operate) && !self.lists_problems;
+        let main_at = if has_banner { page.0.find(MAIN_TAG) } else { None };
         let slot = main_at
             .map(|at| BannerSlot { caller: call.caller.clone(), offset: at + MAIN_TAG.len() });
 

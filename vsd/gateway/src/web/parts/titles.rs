@@ -11,9 +11,13 @@ const FIRST_YEAR: u32 = 1_900;
 /// An episode as `Episode 10 · Ebb`, since its series and season stand beside it.
 pub(crate) fn short_title(video: &v1::Video) -> String {
     let parts = video.parts();
+    if video.series.is_empty() {
+        return video.title.clone();
+    }
     let is_dated = video.season >= Some(FIRST_YEAR);
-    let Some(episode) = video.episode.filter(|_| !is_dated && !video.series.is_empty()) else {
-        return if video.series.is_empty() { video.title.clone() } else { parts.in_series() };
+    let episode = match video.episode {
+        Some(episode) if !is_dated => episode,
+        _ => return parts.in_series(),
     };
 
     let numbers = match parts.label.split_once("-E") {

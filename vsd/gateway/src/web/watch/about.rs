@@ -174,7 +174,7 @@ impl About<'_> {
                     a.button href={ "/trim/" (id) } { "Trim" }
                 }
             }
-            @if let Some(bytes) = file_bytes.filter(|_| may_download) {
+            @if may_download && let Some(bytes) = file_bytes {
                 a.button href={ (urls::video_files(call, id)) "/stream" } title=(self.video.file_name) {
                     "Download, " (human_bytes(bytes))
                 }

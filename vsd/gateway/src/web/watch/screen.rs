@@ -67,7 +67,8 @@ impl Screen {
         let gateways = other_gateways(gateway);
         let (markup, script) = match media.as_ref().and_then(|media| media.playable().ok()) {
             Some(presentation) => {
-                let languages = library.languages(caller)?.filter(|_| setting == Setting::Page);
+                let languages =
+                    if setting == Setting::Page { library.languages(caller)? } else { None };
                 let chapters = &detail.chapters;
                 let player = Player {
                     video: &video,
@@ -77,7 +78,7 @@ impl Screen {
                     languages,
                     // Whoever looks for the place to cut must be able to play all of it.
                     marks: if setting == Setting::Trimming { &[] } else { &detail.marks },
-                    skips: library.skips(caller)?.filter(|_| setting == Setting::Page),
+                    skips: if setting == Setting::Page { library.skips(caller)? } else { None },
                 };
                 (player.markup(call), Some("player/player.js"))
             }

@@ -211,7 +211,11 @@ impl WriteSimulation {
         // A member may stay missing only if time ran out or no other node could take it.
         let waited = self.now - self.stored.expect("it is stored");
         prop_assert!(waited <= STRAGGLER_MAX);
-        for node in self.others().filter(|_| is_missing && waited < STRAGGLER_MAX) {
+        let has_stopped_early = is_missing && waited < STRAGGLER_MAX;
+        if !has_stopped_early {
+            return Ok(());
+        }
+        for node in self.others() {
             let asked = self.puts.iter().any(|put| put.node == node);
             prop_assert!(
                 asked || self.node(node).state(self.now) != NodeState::Up,

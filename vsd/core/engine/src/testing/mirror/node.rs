@@ -249,7 +249,9 @@ impl LocalDirs for ModelNode {
 
 impl ReconcilerHost for ModelNode {
     fn retain_needed(&self, asset: AssetId, keys: &mut Vec<ChunkKey>) {
-        keys.retain(|_| !self.purged.contains(&asset));
+        if self.purged.contains(&asset) {
+            keys.clear();
+        }
     }
 
     async fn read(&self, dir: usize, key: ChunkKey) -> Option<VerifiedChunk> {

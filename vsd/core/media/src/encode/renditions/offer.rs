@@ -132,7 +132,8 @@ impl Offer<'_> {
         // A player keeps its playlist, so it may ask for the quick rendition after the full one is finished.
         let finished = self.stored.streams.iter().map(|stream| &stream.track.name);
         let has_pieces = self.view.upgrade()?.supports(Feature::Pieces);
-        let names = unfinished.iter().chain(finished.filter(|_| has_pieces));
+        let finished = if has_pieces { Vec::from_iter(finished) } else { Vec::new() };
+        let names = unfinished.iter().chain(finished);
         let sizes = names.filter_map(|name| Rendition::from_name(name)?.lines());
         let is_quick_step = quick_names(sizes.max().unwrap_or(0)).any(|quick| quick == name);
 
@@ -185,7 +186,8 @@ impl Offer<'_> {
         let mut jobs = self.view.jobs(None, PAGE_ITEMS_MAX)?;
         jobs.retain(|job| job.asset == Some(asset.id) && !job.state.is_over());
         let of_jobs = jobs.iter().flat_map(|job| &job.renditions);
-        let of_upload = asset.options.renditions.iter().filter(|_| !asset.has_automatic_job);
+        let of_upload =
+            if asset.has_automatic_job { &[] } else { asset.options.renditions.as_slice() };
         let requested = of_jobs.chain(of_upload).filter_map(|name| Rendition::from_name(name));
         let needed = missing_renditions(self.stored, requested.collect());
 

@@ -185,7 +185,10 @@ impl Plan {
             FragmentStart::RecoveryPoint => at.time_us < start_us,
             FragmentStart::Dependent => false,
         };
-        let begin = self.source.boundaries.iter().rfind(can_begin).filter(|_| !self.is_audio());
+        if self.is_audio() {
+            return 0;
+        }
+        let begin = self.source.boundaries.iter().rfind(can_begin);
         begin.map_or(0, |at| start_us - at.time_us)
     }
 }

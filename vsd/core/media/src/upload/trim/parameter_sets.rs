@@ -147,8 +147,10 @@ impl DecoderConfig {
     /// A frame of the opening as it is stored. A keyframe gets all parameter sets, since some
     /// decoders keep only those that they have seen last.
     pub(super) fn opening_frame(&self, frame: &[u8], is_key: bool) -> Option<Bytes> {
-        let sets = self.lists.iter().flat_map(|list| &list.units).filter(|_| is_key);
-        let mut units: Vec<_> = sets.cloned().collect();
+        let mut units = Vec::new();
+        if is_key {
+            units.extend(self.lists.iter().flat_map(|list| &list.units).cloned());
+        }
 
         for unit in split_at_lengths(frame) {
             match self.codec {

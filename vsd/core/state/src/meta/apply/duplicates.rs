@@ -84,7 +84,10 @@ impl ApplyContext<'_, '_> {
         // Age ratings depend on the rules for names, which differ between builds.
         let uploader =
             self.view().owner(&upload.access)?.filter(|account| account.age_limit.is_none());
-        let Some(mut uploader) = uploader.filter(|_| upload.access.viewers.is_none()) else {
+        if upload.access.viewers.is_some() {
+            return Ok(None);
+        }
+        let Some(mut uploader) = uploader else {
             return Ok(None);
         };
         // The upload of an operator is confined if its token may not see everything.

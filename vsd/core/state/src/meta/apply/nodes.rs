@@ -70,7 +70,8 @@ impl ApplyContext<'_, '_> {
         };
 
         // A failed sync is remembered even if the directory looks healthy after a restart (DSK-1).
-        let remembered = known.and_then(DirRecord::uncleared_fault).filter(|_| !spec.fault_cleared);
+        let remembered =
+            if spec.fault_cleared { None } else { known.and_then(DirRecord::uncleared_fault) };
         let fault = remembered.or(spec.fault.as_deref()).map(str::to_owned);
         let state = fault.clone().map_or(DirState::Ok, |reason| DirState::ReadOnly { reason });
         let record = DirRecord { id, node, key: spec.key, path: spec.path.clone(), state, fault };
@@ -277,7 +278,9 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::LastMetadataNode { node: id, other: None });
         }
         let held = self.may_hold_chunks(id)?;
-        if let Some(epoch) = held.filter(|_| !lost) {
+        if let Some(epoch) = held
+            && !lost
+        {
             return reject(Reason::NodeHoldsChunks { node: id, epoch });
         }
         if !lost {

@@ -228,7 +228,10 @@ fn count(items: usize) -> u64 {
 /// The part, if the bytes match the reference.
 fn decode_if_matching(named: &PartRef, bytes: &[u8]) -> Option<Part> {
     let same = u32::try_from(bytes.len()) == Ok(named.bytes) && Hash::of(bytes) == named.hash;
-    let part = Part::decode(bytes).ok().filter(|_| same)?;
+    if !same {
+        return None;
+    }
+    let part = Part::decode(bytes).ok()?;
     (u32::try_from(part.segments.len()) == Ok(named.segments)).then_some(part)
 }
 

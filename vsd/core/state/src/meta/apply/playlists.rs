@@ -52,7 +52,9 @@ impl ApplyContext<'_, '_> {
                     (Some(new), Some(old)) => !new.is_subset(old),
                     (new, old) => new != old,
                 };
-                new.album.folder.take_if(|_| names_somebody_new);
+                if names_somebody_new {
+                    new.album.folder = None;
+                }
                 if new != old {
                     self.check_playlist(&new)?;
                     self.store_playlist_change(new);

@@ -46,7 +46,7 @@ impl ApplyContext<'_, '_> {
         let awaits_take = stream.running_take().is_none()
             && self.view().upgrade()?.supports(Feature::LastingBreaks);
         stream.called_break = Some(Break {
-            outlasts: stream.ballot().filter(|_| awaits_take),
+            outlasts: if awaits_take { stream.ballot() } else { None },
             until: self.now.plus_ms(length_ms.unwrap_or(OPEN_BREAK_MS)),
             ends_ms: length_ms.map(|ms| self.wall_ms.saturating_add(ms)),
         });

@@ -112,7 +112,7 @@ impl ApplyContext<'_, '_> {
             redundancy: begin.redundancy,
             on_duplicate: begin.on_duplicate,
             phase: UploadPhase::Receiving,
-            file_modified_ms: begin.file_modified_ms.filter(|_| has_dates),
+            file_modified_ms: if has_dates { begin.file_modified_ms } else { None },
             access: begin.access.clone(),
             tus_metadata: begin.tus_metadata.clone(),
             facts: begin.facts.clone(),

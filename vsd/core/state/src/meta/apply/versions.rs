@@ -84,7 +84,9 @@ impl ApplyContext<'_, '_> {
         }
 
         // The objects of tracks that stay in their tier were not read again.
-        asset.lost_object = asset.lost_object.filter(|_| asset.tier() == pending.tier);
+        if asset.tier() != pending.tier {
+            asset.lost_object = None;
+        }
         asset.objects = self.objects_after_move(&asset, tracks)?;
         if asset.tier().or(pending.tier).is_some() {
             self.note_snapshots_outdated()?;

@@ -196,7 +196,7 @@ impl AccountRecord {
     /// Whether this name of an account, if it is typed, may mean this one.
     #[must_use]
     pub fn answers_to(&self, name: &str) -> bool {
-        let chosen = self.display_name.as_ref().filter(|_| self.external_id.is_none());
+        let chosen = if self.external_id.is_none() { self.display_name.as_ref() } else { None };
         self.name == name || chosen.is_some_and(|shown| shown.eq_ignore_ascii_case(name))
     }
 
@@ -299,7 +299,7 @@ impl View<'_> {
     /// Returns the account that [`Self::accounts_called`] finds, if there is exactly one.
     pub fn account_called(&self, typed: &str) -> Read<Option<AccountRecord>> {
         let mut accounts = self.accounts_called(typed)?;
-        Ok(accounts.pop().filter(|_| accounts.is_empty()))
+        Ok(if accounts.len() == 1 { accounts.pop() } else { None })
     }
 
     /// The account of a person who uses single sign-on.

@@ -396,7 +396,8 @@ impl AssetRecord {
     #[must_use]
     pub fn with_redundancy(self, redundancy: Redundancy, is_tier_policy_on: bool) -> Self {
         // The policy decides whether it leaves its tier, or else it might be sent again at once.
-        let stays_in = self.tier().filter(|_| is_tier_policy_on && redundancy == Redundancy::Auto);
+        let stays_in =
+            if is_tier_policy_on && redundancy == Redundancy::Auto { self.tier() } else { None };
         Self {
             redundancy,
             assignment: stays_in.map(|tier| TierAssignment { tier, at_ms: 0 }),

@@ -97,7 +97,10 @@ impl View<'_> {
             .upgrade()?
             .daily_views_since
             .is_some_and(|since| since.plus_ms(u64::from(days) * DAY_MS) <= clock.now);
-        Ok(clock.wall_ms.filter(|_| is_whole).map(|ms| Day::of(ms).first_of_last(days)))
+        if !is_whole {
+            return Ok(None);
+        }
+        Ok(clock.wall_ms.map(|ms| Day::of(ms).first_of_last(days)))
     }
 }
 

@@ -97,7 +97,10 @@ impl FolderRules {
         for rule in self.rules.clone() {
             // An operator's rule goes on covering the videos that an uploader moves, and no others.
             let covers_moved_videos = rule.owner.is_none() || rename.includes(rule.owner);
-            let Some(folder) = rename.new_path(&rule.folder).filter(|_| covers_moved_videos) else {
+            if !covers_moved_videos {
+                continue;
+            }
+            let Some(folder) = rename.new_path(&rule.folder) else {
                 continue;
             };
             let owner = rule.owner.or(rename.owner);

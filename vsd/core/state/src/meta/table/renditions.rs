@@ -149,7 +149,7 @@ impl RenditionRecord {
 
 /// The rendition that this track is the draft of. The track's name is `RENDITION.GENERATION`.
 pub fn rendition_of_draft(track: &Track) -> Option<&str> {
-    track.name.split('.').next().filter(|_| track.is_draft())
+    if track.is_draft() { track.name.split('.').next() } else { None }
 }
 
 /// One rendition of one asset.

@@ -259,7 +259,13 @@ fn two_groups_have_their_common_members_in_common() {
 
 /// Returns a random subset of `all`, with each element at a probability of one half.
 fn some_of<T: Clone>(all: &[T], random: &mut SplitMix64) -> Vec<T> {
-    all.iter().filter(|_| random.next_u64().is_multiple_of(2)).cloned().collect()
+    let mut chosen = Vec::new();
+    for item in all {
+        if random.next_u64().is_multiple_of(2) {
+            chosen.push(item.clone());
+        }
+    }
+    chosen
 }
 
 /// A restore that cannot set the viewers of folders relies on this.
