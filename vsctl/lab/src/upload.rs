@@ -9,11 +9,11 @@ use vsctl_terminal::app::App;
 use vsctl_transfer::{
     scan::files::Input,
     upload::{
+        batch_slot::BatchSlot,
         limits::RateLimiter,
         one_file::upload_file,
         options::{OnDuplicate, VideoOptions, WaitUntil},
         transfer::{TransferOptions, UploadOutcome},
-        turn::Turn,
     },
 };
 
@@ -66,7 +66,7 @@ pub(crate) async fn upload_test_video(
     };
     upload_file(
         &Input::File(path, Vec::new()),
-        &Turn::first(false),
+        &BatchSlot::first(false),
         &transfer,
         &app.ui.progress_reporter(),
         app,

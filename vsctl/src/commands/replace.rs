@@ -22,12 +22,12 @@ use vsctl_terminal::{app::App, output};
 use vsctl_transfer::{
     scan::{files::Input, sidecars::find::SidecarFinder},
     upload::{
+        batch_slot::BatchSlot,
         limits::RateLimiter,
         one_file::upload_file,
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
         source::FileSource,
         transfer::TransferOptions,
-        turn::Turn,
     },
 };
 
@@ -118,9 +118,14 @@ async fn upload_source(video: &v1::Video, file: PathBuf, app: &App) -> Result<St
     };
     let sidecars = SidecarFinder::default().find(&file);
     let reporter = app.ui.progress_reporter();
-    let outcome =
-        upload_file(&Input::File(file, sidecars), &Turn::first(true), &transfer, &reporter, app)
-            .await;
+    let outcome = upload_file(
+        &Input::File(file, sidecars),
+        &BatchSlot::first(true),
+        &transfer,
+        &reporter,
+        app,
+    )
+    .await;
     drop(reporter);
 
     for warning in &outcome.warnings {

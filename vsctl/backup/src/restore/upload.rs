@@ -11,12 +11,12 @@ use vs_wire::v1;
 use vsctl_transfer::{
     scan::files::Input,
     upload::{
+        batch_slot::BatchSlot,
         limits::RateLimiter,
         one_file::upload_file,
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
         purpose::{Purpose, SavedFile},
         transfer::TransferOptions,
-        turn::Turn,
     },
 };
 
@@ -62,7 +62,7 @@ impl Restorer<'_> {
         let input = Input::File(path, Vec::new());
         let reporter = self.context.ui.progress_reporter();
         let uploaded =
-            upload_file(&input, &Turn::first(true), &transfer, &reporter, self.context).await;
+            upload_file(&input, &BatchSlot::first(true), &transfer, &reporter, self.context).await;
         uploaded.failure.map_or(Ok(()), Err)
     }
 

@@ -10,20 +10,20 @@ use vsctl_base::ui::ProgressTask;
 use vsctl_transfer::{
     scan::{files::Input, sidecars::find::SidecarFinder},
     upload::{
+        batch_slot::BatchSlot,
         limits::RateLimiter,
         one_file::upload_file,
         options::{OnDuplicate, VideoOptions, WaitUntil},
         resume::delete_finished,
         spelling::existing_spelling,
         transfer::{TransferOptions, UploadOutcome},
-        turn::Turn,
     },
 };
 
 use super::{
     captions,
     entry::{Entry, Source},
-    fate::Fate,
+    entry_status::EntryStatus,
     lists::Subscription,
     message::Message,
     state::Importer,
@@ -81,10 +81,12 @@ impl Importer<'_> {
             if let Some(source) = entry.source() {
                 self.known.add_rejected(&source);
             }
-            return self.report.add_fate(
+            return self.report.add_status(
                 &url,
                 &entry,
-                &Fate::Failed("yt-dlp did not merge the video and audio; check ffmpeg".to_owned()),
+                &EntryStatus::Failed(
+                    "yt-dlp did not merge the video and audio; check ffmpeg".to_owned(),
+                ),
             );
         }
 
@@ -129,7 +131,8 @@ impl Importer<'_> {
         let input = Input::File(path.to_owned(), SidecarFinder::default().find(path));
         let transfer = self.transfer_options(pending, &source);
         let outcome =
-            upload_file(&input, &Turn::first(false), &transfer, &self.progress, self.app).await;
+            upload_file(&input, &BatchSlot::first(false), &transfer, &self.progress, self.app)
+                .await;
 
         // After any other failure, the next video would most likely be downloaded in vain.
         let is_about_video = |failure: &Failure| {

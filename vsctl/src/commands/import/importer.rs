@@ -12,7 +12,7 @@ use super::{
     availability::Unavailable,
     download::{ending_without_space, tags_of, video_options},
     entry::{Entry, WebPlaylist},
-    fate::Fate,
+    entry_status::EntryStatus,
     lists::Subscription,
     message::Message,
     playlist, refresh,
@@ -120,10 +120,10 @@ impl Importer<'_> {
             entries = tally::merge(entries, opened);
         }
 
-        let fates = tally::fates(&entries, &self.known, &mut outcome);
-        let settled = Vec::from_iter(entries.into_iter().zip(fates));
-        for (entry, fate) in &settled {
-            self.report.add_fate(&subscription.shown_url(), entry, fate)?;
+        let statuses = tally::statuses(&entries, &self.known, &mut outcome);
+        let settled = Vec::from_iter(entries.into_iter().zip(statuses));
+        for (entry, status) in &settled {
+            self.report.add_status(&subscription.shown_url(), entry, status)?;
         }
         self.add_outcome(subscription, outcome)?;
 
@@ -182,17 +182,17 @@ impl Importer<'_> {
     fn note_members(
         &mut self,
         subscription: &Subscription,
-        settled: &[(Entry, Fate)],
+        settled: &[(Entry, EntryStatus)],
         is_complete: bool,
     ) -> Result<(), Failure> {
         let members = &mut self.known.notes.of_list(&subscription.url).videos;
-        members.extend(settled.iter().filter_map(|(_, fate)| fate.video().cloned()));
+        members.extend(settled.iter().filter_map(|(_, status)| status.video().cloned()));
 
         if let Some(census) = &mut self.census {
             let offered = settled.iter().filter(|(entry, _)| {
                 !matches!(entry.unavailable(), Some(Unavailable::Private | Unavailable::Deleted))
             });
-            census.listed.extend(offered.filter_map(|(_, fate)| fate.video().cloned()));
+            census.listed.extend(offered.filter_map(|(_, status)| status.video().cloned()));
 
             // An entry without an id may be any of the videos.
             if is_complete
@@ -216,14 +216,14 @@ impl Importer<'_> {
         &mut self,
         subscription: &Subscription,
         of_site: Option<WebPlaylist>,
-        settled: &[(Entry, Fate)],
+        settled: &[(Entry, EntryStatus)],
     ) -> anyhow::Result<()> {
         let url = &subscription.shown_url();
         let mut seen = HashSet::new();
         let videos = Vec::from_iter(
             settled
                 .iter()
-                .filter_map(|(_, fate)| fate.video())
+                .filter_map(|(_, status)| status.video())
                 .filter(|video| seen.insert(*video))
                 .cloned(),
         );
@@ -243,11 +243,11 @@ impl Importer<'_> {
     async fn refresh(
         &mut self,
         subscription: &Subscription,
-        settled: &[(Entry, Fate)],
+        settled: &[(Entry, EntryStatus)],
         lists: &[Entry],
     ) -> anyhow::Result<()> {
-        let (due, others): (Vec<_>, Vec<_>) = settled.iter().partition(|(entry, fate)| {
-            self.may_get(entry) && fate.video().is_some_and(|video| !self.report.is_fresh(video))
+        let (due, others): (Vec<_>, Vec<_>) = settled.iter().partition(|(entry, status)| {
+            self.may_get(entry) && status.video().is_some_and(|video| !self.report.is_fresh(video))
         });
         if due.is_empty() {
             return Ok(());

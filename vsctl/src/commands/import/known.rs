@@ -9,7 +9,7 @@ use vsctl_terminal::app::App;
 
 use super::{
     entry::{Entry, Source, is_unique},
-    fate::Fate,
+    entry_status::EntryStatus,
     notes::Notes,
 };
 
@@ -96,13 +96,13 @@ impl ImportIndex {
     }
 
     /// `None` if the source is still to be fetched.
-    pub(super) fn fate_of(&self, source: &Source) -> Option<Fate> {
+    pub(super) fn status_of(&self, source: &Source) -> Option<EntryStatus> {
         let line = source.line();
         match self.videos.get(&line) {
-            _ if self.rejected.contains(&line) => Some(Fate::Rejected),
-            Some(video) => Some(Fate::Stored(video.clone())),
-            None if self.notes.perhaps_purged.contains(&line) => Some(Fate::PerhapsPurged),
-            None => self.unwanted.contains(&line).then_some(Fate::Unwanted),
+            _ if self.rejected.contains(&line) => Some(EntryStatus::Rejected),
+            Some(video) => Some(EntryStatus::Stored(video.clone())),
+            None if self.notes.perhaps_purged.contains(&line) => Some(EntryStatus::PerhapsPurged),
+            None => self.unwanted.contains(&line).then_some(EntryStatus::Unwanted),
         }
     }
 

@@ -13,7 +13,7 @@ mod captions;
 mod changed_queries;
 mod download;
 mod entry;
-mod fate;
+mod entry_status;
 mod ids;
 mod importer;
 mod known;

@@ -19,7 +19,7 @@ use vsctl_transfer::upload::transfer::UploadOutcome;
 
 use super::{
     entry::{Entry, Source},
-    fate::Fate,
+    entry_status::EntryStatus,
     refresh::Completion,
     work_dir::Pending,
     yt_dlp::RunOutcome,
@@ -84,7 +84,7 @@ pub(super) struct Report<'a> {
     warnings: HashSet<String>,
 }
 
-/// How many entries had each fate. Those that were imported or have failed are rows.
+/// How many entries had each status. Those that were imported or have failed are rows.
 #[derive(Debug, Default)]
 struct Counts {
     known: usize,
@@ -158,7 +158,12 @@ impl<'a> Report<'a> {
     }
 
     /// Counts one entry of a list.
-    pub(super) fn add_fate(&mut self, url: &str, entry: &Entry, fate: &Fate) -> anyhow::Result<()> {
+    pub(super) fn add_status(
+        &mut self,
+        url: &str,
+        entry: &Entry,
+        status: &EntryStatus,
+    ) -> anyhow::Result<()> {
         let title = &entry.title.0;
         let row = ImportRow {
             url: url.to_owned(),
@@ -166,17 +171,23 @@ impl<'a> Report<'a> {
             source: entry.final_source().map(|source| source.line()),
             ..ImportRow::default()
         };
-        match fate {
-            Fate::Stored(video) => self.counts.known += usize::from(!self.uncounted.remove(video)),
-            Fate::Unwanted => self.counts.unwanted += 1,
-            Fate::PerhapsPurged => {
+        match status {
+            EntryStatus::Stored(video) => {
+                self.counts.known += usize::from(!self.uncounted.remove(video))
+            }
+            EntryStatus::Unwanted => self.counts.unwanted += 1,
+            EntryStatus::PerhapsPurged => {
                 self.leave_out(title, "it may have been purged; use `--again` to fetch it")
             }
-            Fate::Filtered => self.leave_out(title, "filtered out by yt-dlp; check its options"),
-            Fate::NotTried => self.counts.not_tried += 1,
-            Fate::Rejected => {}
-            Fate::Failed(error) => self.add(ImportRow { error: Some(error.clone()), ..row })?,
-            Fate::Unavailable(state) => {
+            EntryStatus::Filtered => {
+                self.leave_out(title, "filtered out by yt-dlp; check its options")
+            }
+            EntryStatus::NotTried => self.counts.not_tried += 1,
+            EntryStatus::Rejected => {}
+            EntryStatus::Failed(error) => {
+                self.add(ImportRow { error: Some(error.clone()), ..row })?
+            }
+            EntryStatus::Unavailable(state) => {
                 self.remarks.push(format!("not available: {title}: {}", state.reason()));
                 self.add(ImportRow {
                     status: Status::Unavailable,

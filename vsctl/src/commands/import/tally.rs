@@ -1,11 +1,12 @@
 //! Says what has become of each entry of a list.
 //!
-//! Invariant: each listed entry gets exactly one fate, and each error of yt-dlp is in a fate or is returned.
+//! Invariant: each listed entry gets exactly one status, and each error of yt-dlp is in a status or is returned.
 
 use std::collections::{HashMap, HashSet};
 
 use super::{
-    availability::Unavailable, entry::Entry, fate::Fate, known::ImportIndex, yt_dlp::RunOutcome,
+    availability::Unavailable, entry::Entry, entry_status::EntryStatus, known::ImportIndex,
+    yt_dlp::RunOutcome,
 };
 
 /// Gives the listed entries the ids that they got when they were opened, and adds those that were not listed. A listed page
@@ -46,31 +47,35 @@ pub(super) fn merge(mut listed: Vec<Entry>, opened: Vec<Entry>) -> Vec<Entry> {
     listed
 }
 
-/// Returns the fate of each entry, and takes the errors that explain one out of `run`.
-pub(super) fn fates(entries: &[Entry], known: &ImportIndex, run: &mut RunOutcome) -> Vec<Fate> {
+/// Returns the status of each entry, and takes the errors that explain one out of `run`.
+pub(super) fn statuses(
+    entries: &[Entry],
+    known: &ImportIndex,
+    run: &mut RunOutcome,
+) -> Vec<EntryStatus> {
     let explained = Vec::from_iter(entries.iter().map(|entry| {
-        let settled = entry.final_source().and_then(|source| known.fate_of(&source));
-        settled.or_else(|| fate_by_site(entry, &mut run.errors))
+        let settled = entry.final_source().and_then(|source| known.status_of(&source));
+        settled.or_else(|| status_by_site(entry, &mut run.errors))
     }));
 
     // The error of a download names no video. Errors come in the order of the list.
-    let fates = explained.into_iter().map(|fate| match fate {
-        Some(fate) => fate,
-        None if run.is_aborted => Fate::NotTried,
-        None if run.errors.is_empty() => Fate::Filtered,
-        None => Fate::Failed(run.errors.remove(0)),
+    let statuses = explained.into_iter().map(|status| match status {
+        Some(status) => status,
+        None if run.is_aborted => EntryStatus::NotTried,
+        None if run.errors.is_empty() => EntryStatus::Filtered,
+        None => EntryStatus::Failed(run.errors.remove(0)),
     });
-    fates.collect()
+    statuses.collect()
 }
 
-fn fate_by_site(entry: &Entry, errors: &mut Vec<String>) -> Option<Fate> {
+fn status_by_site(entry: &Entry, errors: &mut Vec<String>) -> Option<EntryStatus> {
     let Some(at) = errors.iter().position(|error| entry.is_named_in(error)) else {
-        return entry.unavailable().map(Fate::Unavailable);
+        return entry.unavailable().map(EntryStatus::Unavailable);
     };
     let error = errors.remove(at);
     match Unavailable::of_error(&error) {
-        Some(reason) if entry.is_in_list() => Some(Fate::Unavailable(reason)),
-        _ => Some(Fate::Failed(error)),
+        Some(reason) if entry.is_in_list() => Some(EntryStatus::Unavailable(reason)),
+        _ => Some(EntryStatus::Failed(error)),
     }
 }
 
@@ -94,26 +99,29 @@ mod tests {
         };
 
         let wanted = [
-            Fate::Failed("HTTP Error 403".to_owned()),
-            Fate::Unavailable(Unavailable::Scheduled),
-            Fate::Unavailable(Unavailable::Private),
-            Fate::Filtered,
+            EntryStatus::Failed("HTTP Error 403".to_owned()),
+            EntryStatus::Unavailable(Unavailable::Scheduled),
+            EntryStatus::Unavailable(Unavailable::Private),
+            EntryStatus::Filtered,
         ];
-        assert_eq!(fates(&entries, &ImportIndex::default(), &mut run), wanted);
+        assert_eq!(statuses(&entries, &ImportIndex::default(), &mut run), wanted);
     }
 
     #[test]
     fn an_entry_that_turns_out_to_be_live_is_not_available() {
         let entries = merge(vec![entry("a", ""), entry("b", "")], vec![entry("b", "is_live")]);
         assert_eq!(
-            fates(&entries, &ImportIndex::default(), &mut RunOutcome::default()),
-            [Fate::Filtered, Fate::Unavailable(Unavailable::Running)]
+            statuses(&entries, &ImportIndex::default(), &mut RunOutcome::default()),
+            [EntryStatus::Filtered, EntryStatus::Unavailable(Unavailable::Running)]
         );
     }
 
     #[test]
     fn what_follows_an_abort_is_not_taken_for_filtered() {
         let mut run = RunOutcome { is_aborted: true, ..RunOutcome::default() };
-        assert_eq!(fates(&[entry("a", "")], &ImportIndex::default(), &mut run), [Fate::NotTried]);
+        assert_eq!(
+            statuses(&[entry("a", "")], &ImportIndex::default(), &mut run),
+            [EntryStatus::NotTried]
+        );
     }
 }

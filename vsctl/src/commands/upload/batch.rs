@@ -34,12 +34,12 @@ use vsctl_transfer::{
     },
     upload::{
         albums::UploadedFolders,
+        batch_slot::{BatchSlot, FILES_IN_FLIGHT},
         one_file::upload_file,
         options::{Redundancy, VideoOptions},
         resume::{delete_finished, records_of_other_clusters},
         source::FileSource,
         transfer::{DUPLICATE, TransferOptions, UploadOutcome},
-        turn::{FILES_IN_FLIGHT, Turn},
     },
 };
 
@@ -153,31 +153,31 @@ impl Batch {
         let reporter = app.ui.progress_reporter();
         let total = inputs.len();
         let stop = AtomicBool::new(false);
-        let upload = async |(input, turn): (InputResult, Turn)| {
-            turn.until_may_send(file_bytes(&input)).await;
+        let upload = async |(input, slot): (InputResult, BatchSlot)| {
+            slot.until_may_send(file_bytes(&input)).await;
             if stop.load(Ordering::Relaxed) {
                 return None;
             }
             let outcome = match input {
-                Ok(input) => upload_file(&input, &turn, &self.transfer, &reporter, app).await,
+                Ok(input) => upload_file(&input, &slot, &self.transfer, &reporter, app).await,
                 Err((path, failure)) => {
                     UploadOutcome { path, failure: Some(failure), ..UploadOutcome::default() }
                 }
             };
 
-            // A turn ends only after all before it, and passes their stop on.
-            turn.until_previous_has_ended().await;
-            if turn.is_cancelled() {
-                turn.cancel_next();
+            // A slot ends only after all before it, and passes their stop on.
+            slot.until_previous_has_ended().await;
+            if slot.is_cancelled() {
+                slot.cancel_next();
                 return Some(outcome).filter(|outcome| outcome.failure.is_none());
             }
             if outcome.failure.is_some() && !self.continue_on_error {
                 stop.store(true, Ordering::Relaxed);
-                turn.cancel_next();
+                slot.cancel_next();
             }
             Some(outcome)
         };
-        let uploads = stream::iter(inputs.into_iter().zip(self.turns(total))).map(upload);
+        let uploads = stream::iter(inputs.into_iter().zip(self.slots(total))).map(upload);
         let mut outcomes = match self.jobs {
             1 => uploads.buffered(FILES_IN_FLIGHT).left_stream(),
             jobs => uploads.buffer_unordered(jobs).right_stream(),
@@ -231,11 +231,12 @@ impl Batch {
         Ok(exit)
     }
 
-    /// A turn for each file. With several jobs, no file waits for another.
-    fn turns(&self, files: usize) -> impl Iterator<Item = Turn> {
-        let next =
-            |turn: &Turn| Some(if self.jobs == 1 { turn.next() } else { Turn::first(false) });
-        iter::successors(Some(Turn::first(files == 1)), next)
+    /// A slot for each file. With several jobs, no file waits for another.
+    fn slots(&self, files: usize) -> impl Iterator<Item = BatchSlot> {
+        let next = |slot: &BatchSlot| {
+            Some(if self.jobs == 1 { slot.next() } else { BatchSlot::first(false) })
+        };
+        iter::successors(Some(BatchSlot::first(files == 1)), next)
     }
 
     /// Adds the playlists of exports.

@@ -8,6 +8,7 @@ use vs_wire::v1;
 use vsctl_base::{calls::identity, context::Context, ui::ProgressReporter};
 
 use super::{
+    batch_slot::BatchSlot,
     machine::{Origin, Setup},
     options::VideoOptions,
     plan,
@@ -15,7 +16,6 @@ use super::{
     send::{Source, Upload, hash_with_progress, send},
     source::{FileSource, StreamSource},
     transfer::{TransferOptions, UploadOutcome},
-    turn::Turn,
 };
 use crate::scan::files::Input;
 
@@ -26,7 +26,7 @@ const STDIN_NAME: &str = "stdin";
 pub(super) async fn upload_input(
     input: &Input,
     sidecars: Vec<v1::Sidecar>,
-    turn: &Turn,
+    slot: &BatchSlot,
     transfer: &TransferOptions,
     reporter: &ProgressReporter,
     context: &Context,
@@ -64,12 +64,12 @@ pub(super) async fn upload_input(
         file_size: source.size(),
         known_hash: known_hash.or(earlier.as_ref().and_then(|record| record.sha256)),
         wait: transfer.wait,
-        is_alone: turn.is_alone,
+        is_alone: slot.is_alone,
     };
     let client = connect(earlier.as_ref(), context).await?;
 
     let upload_id = setup.origin.upload();
-    if turn.is_alone {
+    if slot.is_alone {
         let message = interrupt_message(input, transfer, resume_file.is_some(), upload_id, context);
         context.ui.set_interrupt_message(Some(message));
     }
@@ -81,7 +81,7 @@ pub(super) async fn upload_input(
         resume_file: resume_file
             .map(|file| (file, new_record(upload_id, input, transfer, context))),
         limiter: &transfer.limiter,
-        turn,
+        slot,
         task: &task,
     };
     let sent = send(upload, setup, client, context).await;

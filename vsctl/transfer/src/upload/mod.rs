@@ -10,6 +10,7 @@
 
 pub mod albums;
 mod append;
+pub mod batch_slot;
 pub mod beside;
 mod complete;
 pub mod details;
@@ -31,4 +32,3 @@ mod send;
 pub mod source;
 pub mod spelling;
 pub mod transfer;
-pub mod turn;

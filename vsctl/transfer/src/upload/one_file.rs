@@ -9,6 +9,7 @@ use vs_wire::v1;
 use vsctl_base::{context::Context, text::truncation_note, ui::ProgressReporter};
 
 use super::{
+    batch_slot::BatchSlot,
     complete::{add_details, ensure_stored},
     duplicate::{age_of_proof, not_replaced, read_stored_copy},
     exported::ExportedUpload,
@@ -17,7 +18,6 @@ use super::{
     plan::Conclusion,
     purpose::Purpose,
     transfer::{TransferOptions, UploadOutcome},
-    turn::Turn,
 };
 use crate::scan::{
     files::Input,
@@ -28,7 +28,7 @@ use crate::scan::{
 /// the message that an interruption prints.
 pub async fn upload_file(
     input: &Input,
-    turn: &Turn,
+    slot: &BatchSlot,
     transfer: &TransferOptions,
     reporter: &ProgressReporter,
     context: &Context,
@@ -48,7 +48,7 @@ pub async fn upload_file(
             transfer.wait = WaitUntil::Ready;
             let alone = Input::File(path.clone(), Vec::new());
             let mut outcome =
-                Box::pin(upload_with_sidecars(&alone, turn, &transfer, reporter, context, outcome))
+                Box::pin(upload_with_sidecars(&alone, slot, &transfer, reporter, context, outcome))
                     .await;
             if let Err(failure) = Box::pin(exported.finish(&mut outcome, context)).await {
                 outcome.failure.get_or_insert(failure);
@@ -56,14 +56,14 @@ pub async fn upload_file(
             outcome
         }
         (Ok(_), _) => {
-            Box::pin(upload_with_sidecars(input, turn, transfer, reporter, context, outcome)).await
+            Box::pin(upload_with_sidecars(input, slot, transfer, reporter, context, outcome)).await
         }
     }
 }
 
 async fn upload_with_sidecars(
     input: &Input,
-    turn: &Turn,
+    slot: &BatchSlot,
     transfer: &TransferOptions,
     reporter: &ProgressReporter,
     context: &Context,
@@ -78,7 +78,7 @@ async fn upload_with_sidecars(
         sent.extend_from_slice(&saved.sidecars);
     }
 
-    let upload = upload_verified(input, sent, turn, transfer, reporter, context, &mut outcome);
+    let upload = upload_verified(input, sent, slot, transfer, reporter, context, &mut outcome);
     let result = Box::pin(upload).await;
     let session = match result {
         Ok(session) => session,
@@ -167,13 +167,13 @@ async fn storable_files(input: &Input, context: &Context) -> (Vec<SidecarFile>, 
 async fn upload_verified(
     input: &Input,
     sidecars: Vec<v1::Sidecar>,
-    turn: &Turn,
+    slot: &BatchSlot,
     transfer: &TransferOptions,
     reporter: &ProgressReporter,
     context: &Context,
     outcome: &mut UploadOutcome,
 ) -> Result<v1::Session, Failure> {
-    let upload = upload_input(input, sidecars.clone(), turn, transfer, reporter, context, outcome);
+    let upload = upload_input(input, sidecars.clone(), slot, transfer, reporter, context, outcome);
     let session = Box::pin(upload).await?;
     let name = input.name();
     if !session.deduplicated || !transfer.verifies_duplicates {
@@ -199,7 +199,7 @@ async fn upload_verified(
     if let Some(record) = outcome.record.take() {
         fs::remove_file(&record).map_err(|error| not_replaced(&why).because(error))?;
     }
-    let again = upload_input(input, sidecars, turn, transfer, reporter, context, outcome);
+    let again = upload_input(input, sidecars, slot, transfer, reporter, context, outcome);
     let session = Box::pin(again).await?;
     if session.deduplicated { Err(not_replaced(&why)) } else { Ok(session) }
 }

@@ -20,6 +20,7 @@ use vsctl_base::{context::Context, ui::ProgressTask};
 
 use super::{
     append::{AppendCall, Payload, stream_failure, transport_failure},
+    batch_slot::BatchSlot,
     limits::RateLimiter,
     machine::{
         Setup, Transfer,
@@ -28,7 +29,6 @@ use super::{
     progress::show_session,
     resume::{ResumeFile, ResumeRecord, new_upload, not_resumable_warning},
     source::{FileSource, StreamSource},
-    turn::Turn,
 };
 
 /// How long a watch may be silent before the transfer is told.
@@ -61,7 +61,7 @@ pub(crate) struct Upload<'a> {
     /// `None` if a later command cannot resume the upload.
     pub(crate) resume_file: Option<(ResumeFile, ResumeRecord)>,
     pub(crate) limiter: &'a RateLimiter,
-    pub(crate) turn: &'a Turn,
+    pub(crate) slot: &'a BatchSlot,
     pub(crate) task: &'a ProgressTask,
 }
 
@@ -131,7 +131,7 @@ impl Driver<'_> {
     fn situation(&self) -> Situation {
         Situation {
             now: self.started.elapsed(),
-            previous: self.upload.turn.previous_file(),
+            previous: self.upload.slot.previous_file(),
             node_addr: self.client.addr().to_owned(),
             unused_id: new_upload(),
         }
@@ -160,11 +160,11 @@ impl Driver<'_> {
                 return None;
             }
             Step::MarkSent => {
-                self.upload.turn.mark_sent();
+                self.upload.slot.mark_sent();
                 return None;
             }
             Step::MarkAccepted => {
-                self.upload.turn.mark_accepted();
+                self.upload.slot.mark_accepted();
                 return None;
             }
             Step::Show(display) => {
@@ -197,7 +197,7 @@ impl Driver<'_> {
             }
             Step::AwaitAcknowledgement => Event::Appended(self.next_acknowledgement().await),
             Step::AwaitPreviousFile => {
-                self.upload.turn.until_previous_has_ended().await;
+                self.upload.slot.until_previous_has_ended().await;
                 Event::PreviousEnded
             }
             Step::CheckInput => Event::InputChecked(self.check_input().await),
@@ -236,7 +236,7 @@ impl Driver<'_> {
             Display::Note(note) => self.upload.task.note(&note),
             Display::Progress(session) => show_session(self.upload.task, &session),
             // A batch has one message for all its files.
-            Display::AllSent | Display::SendingAgain if !self.upload.turn.is_alone => {}
+            Display::AllSent | Display::SendingAgain if !self.upload.slot.is_alone => {}
             Display::AllSent => {
                 self.message_while_sending = ui.set_interrupt_message(Some(ALL_SENT.to_owned()));
             }

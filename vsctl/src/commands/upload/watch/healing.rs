@@ -11,12 +11,12 @@ use vsctl_terminal::app::App;
 use vsctl_transfer::{
     scan::files::Input,
     upload::{
+        batch_slot::BatchSlot,
         healable::fetch_healable,
         one_file::upload_file,
         options::{OnDuplicate, Redundancy},
         purpose::Purpose,
         transfer::TransferOptions,
-        turn::Turn,
     },
 };
 
@@ -69,7 +69,7 @@ pub(super) async fn repair(
     let input = Input::File(path.to_owned(), Vec::new());
     let outcome = Box::pin(upload_file(
         &input,
-        &Turn::first(false),
+        &BatchSlot::first(false),
         &transfer,
         &app.ui.progress_reporter(),
         app,

@@ -37,11 +37,11 @@ use vsctl_transfer::{
         sidecars::{detail_files::DetailFiles, read::read_sidecars},
     },
     upload::{
+        batch_slot::BatchSlot,
         fill_in::{fill_in, mark_as_watched},
         one_file::upload_file,
         resume::delete_finished,
         source::{FileSource, is_open_for_writing},
-        turn::Turn,
     },
 };
 
@@ -279,7 +279,7 @@ impl Watcher<'_> {
 
         let reporter = self.app.ui.progress_reporter();
         let outcome =
-            upload_file(input, &Turn::first(false), &self.batch.transfer, &reporter, self.app)
+            upload_file(input, &BatchSlot::first(false), &self.batch.transfer, &reporter, self.app)
                 .await;
         drop(reporter);
 

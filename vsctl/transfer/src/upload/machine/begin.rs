@@ -12,7 +12,7 @@ use super::{
     state::{AfterPrevious, State, Transfer, batch_stopped},
     step::Step,
 };
-use crate::upload::turn::PreviousFile;
+use crate::upload::batch_slot::PreviousFile;
 
 impl Transfer {
     pub(super) fn begin(&mut self) -> State {

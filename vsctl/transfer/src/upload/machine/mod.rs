@@ -26,7 +26,7 @@ use std::mem;
 use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
 
-use super::{transfer::session_failure, turn::PreviousFile};
+use super::{batch_slot::PreviousFile, transfer::session_failure};
 use retry::RetryBudget;
 use state::{AfterPrevious, AfterReconnect, SessionFacts, State, batch_stopped};
 pub(crate) use state::{Origin, Setup, Transfer};

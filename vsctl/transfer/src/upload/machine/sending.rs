@@ -12,7 +12,7 @@ use super::{
     state::{AfterPrevious, RECORD_INTERVAL, Route, Sending, State, Suspicion, Symptom, Transfer},
     step::{AppendProgress, Content, Step},
 };
-use crate::upload::turn::{PreviousFile, is_short};
+use crate::upload::batch_slot::{PreviousFile, is_short};
 
 impl Transfer {
     pub(super) fn start_sending(&mut self, session: v1::Session) -> State {

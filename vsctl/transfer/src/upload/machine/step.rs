@@ -5,7 +5,7 @@ use std::time::Duration;
 use vs_core::{error::Failure, hash::Hash, id::UploadId};
 use vs_wire::v1;
 
-use crate::upload::turn::PreviousFile;
+use crate::upload::batch_slot::PreviousFile;
 
 /// What the caller of a transfer has to do. The steps of one answer are carried out in order. Only
 /// the last of them has a result, which goes back in as the next [`Event`].

@@ -30,7 +30,7 @@ impl<'a> SeriesFolders<'a> {
         let mut folders = HashMap::new();
         let mut previous = None;
         for key in &catalog.titles.rated_by_series {
-            let Some(episode) = catalog.video_of_age(key) else { continue };
+            let Some(episode) = catalog.video_at(key) else { continue };
             let Some(age) = episode.ages.of_series else { continue };
             let series = episode.series();
 

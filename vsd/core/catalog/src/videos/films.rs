@@ -7,13 +7,13 @@ use vs_core::id::VideoId;
 use super::{
     listings::Listings,
     pager::{Entry, Pager},
-    video::{AgeKey, Cut, VideoSummary},
+    video::{Cut, ListKey, VideoSummary},
 };
 
 impl<'a> Listings<'a> {
     /// The videos that stand for the films, in no particular order.
     pub(super) fn films(self) -> impl Iterator<Item = &'a VideoSummary> {
-        self.catalog.titles.films.values().flat_map(move |ages| self.first_cuts(ages))
+        self.catalog.titles.films.values().flat_map(move |list_keys| self.first_cuts(list_keys))
     }
 
     /// A video that stands for the film of this one.
@@ -60,15 +60,15 @@ impl<'a> Listings<'a> {
         pager.add_by_name(self.listed(extras.flatten()).collect());
     }
 
-    fn namesakes(self, video: &VideoSummary) -> impl Iterator<Item = &'a AgeKey> + use<'a> {
+    fn namesakes(self, video: &VideoSummary) -> impl Iterator<Item = &'a ListKey> + use<'a> {
         let films = &self.catalog.titles.films;
         video.film.as_ref().and_then(|film| films.get(&film.key)).into_iter().flatten()
     }
 
     /// There are several if different recordings have one name, such as `Holiday (2019)`, and none of
     /// those may hide another.
-    fn first_cuts(self, ages: impl IntoIterator<Item = &'a AgeKey>) -> Vec<&'a VideoSummary> {
-        let mut videos: Vec<_> = self.listed(ages).collect();
+    fn first_cuts(self, list_keys: impl IntoIterator<Item = &'a ListKey>) -> Vec<&'a VideoSummary> {
+        let mut videos: Vec<_> = self.listed(list_keys).collect();
         let first = videos.iter().map(|video| self.precedence(video)).min();
         videos.retain(|video| Some(self.precedence(video)) == first);
         videos

@@ -10,11 +10,11 @@ use vs_core::id::PrincipalId;
 use vs_library::folder::FolderPath;
 use vsd_core_state::meta::table::AccountRecord;
 
-use super::video::{AgeKey, VideoSummary};
+use super::video::{ListKey, VideoSummary};
 
 /// The videos of each folder, and those that each account or group owns or is a viewer of.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct LimitIndex(BTreeMap<Heading, BTreeSet<AgeKey>>);
+pub(super) struct LimitIndex(BTreeMap<Heading, BTreeSet<ListKey>>);
 
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Heading {
@@ -23,16 +23,16 @@ enum Heading {
 }
 
 impl LimitIndex {
-    pub(super) fn insert(&mut self, age: AgeKey, video: &VideoSummary) {
+    pub(super) fn insert(&mut self, list_key: ListKey, video: &VideoSummary) {
         for heading in headings_of(video) {
-            self.0.entry(heading).or_default().insert(age);
+            self.0.entry(heading).or_default().insert(list_key);
         }
     }
 
-    pub(super) fn remove(&mut self, age: AgeKey, video: &VideoSummary) {
+    pub(super) fn remove(&mut self, list_key: ListKey, video: &VideoSummary) {
         for heading in headings_of(video) {
             if let Some(videos) = self.0.get_mut(&heading)
-                && videos.remove(&age)
+                && videos.remove(&list_key)
                 && videos.is_empty()
             {
                 self.0.remove(&heading);
@@ -46,7 +46,7 @@ impl LimitIndex {
         &self,
         account: &AccountRecord,
         at_most: usize,
-    ) -> Option<Vec<AgeKey>> {
+    ) -> Option<Vec<ListKey>> {
         let in_folders = account
             .only
             .as_ref()?
@@ -60,17 +60,17 @@ impl LimitIndex {
             return None;
         }
 
-        let mut ages: Vec<_> = sets.into_iter().flatten().copied().collect();
-        ages.sort_unstable();
-        ages.dedup();
-        Some(ages)
+        let mut list_keys: Vec<_> = sets.into_iter().flatten().copied().collect();
+        list_keys.sort_unstable();
+        list_keys.dedup();
+        Some(list_keys)
     }
 
     /// A folder and each one below it, with the videos that are directly in them.
     pub(super) fn within<'a>(
         &'a self,
         top: &FolderPath,
-    ) -> impl Iterator<Item = (&'a FolderPath, &'a BTreeSet<AgeKey>)> {
+    ) -> impl Iterator<Item = (&'a FolderPath, &'a BTreeSet<ListKey>)> {
         let later = self.0.range(Heading::Folder(top.clone())..);
         let begin_alike = later.map_while(move |(heading, videos)| match heading {
             Heading::Folder(path) if path.as_str().starts_with(top.as_str()) => {

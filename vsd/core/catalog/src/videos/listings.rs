@@ -16,7 +16,7 @@ use vsd_core_state::{
 
 use super::{
     store::Catalog,
-    video::{AgeKey, VideoSummary},
+    video::{ListKey, VideoSummary},
 };
 
 /// How far one viewer has come in each video that they have played.
@@ -88,9 +88,9 @@ impl<'a> Listings<'a> {
     /// also sees a better copy.
     pub(super) fn listed(
         self,
-        ages: impl IntoIterator<Item = &'a AgeKey>,
+        list_keys: impl IntoIterator<Item = &'a ListKey>,
     ) -> impl Iterator<Item = &'a VideoSummary> {
-        let videos = ages.into_iter().filter_map(|age| self.catalog.video_of_age(age));
+        let videos = list_keys.into_iter().filter_map(|list_key| self.catalog.video_at(list_key));
         videos.filter(move |video| self.shows(video) && self.is_best_copy(video))
     }
 

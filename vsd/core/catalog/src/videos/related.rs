@@ -90,6 +90,6 @@ impl Catalog {
         index: &'a ByName,
         name: &NaturalKey,
     ) -> impl Iterator<Item = &'a VideoSummary> + use<'a> {
-        index.get(name).into_iter().flatten().filter_map(|age| self.video_of_age(age))
+        index.get(name).into_iter().flatten().filter_map(|list_key| self.video_at(list_key))
     }
 }

@@ -26,7 +26,7 @@ use super::{
     pager::{Entry, Pager, ShelfPage},
     searchable::WordMatcher,
     series::queue_from,
-    video::{AgeKey, VideoSummary},
+    video::{ListKey, VideoSummary},
 };
 
 /// One list.
@@ -150,8 +150,9 @@ impl<'a> Listings<'a> {
         let mut candidates = self.video_candidates(selection, &words);
         if *place == Place::Library && kinds.series {
             let all = self.catalog.titles.series.values();
-            candidates
-                .extend(all.filter_map(|ages| self.series_candidate(ages, selection, &words)));
+            candidates.extend(
+                all.filter_map(|list_keys| self.series_candidate(list_keys, selection, &words)),
+            );
         }
 
         let compare = |a: &Candidate<'_>, b: &Candidate<'_>| {
@@ -240,18 +241,18 @@ impl<'a> Listings<'a> {
     /// if a condition or the order depends on them.
     fn series_candidate(
         self,
-        ages: &'a BTreeSet<AgeKey>,
+        list_keys: &'a BTreeSet<ListKey>,
         Selection { conditions, sorting, .. }: &Selection,
         words: &WordMatcher,
     ) -> Option<Candidate<'a>> {
-        let episodes = || self.listed(ages);
+        let episodes = || self.listed(list_keys);
         let newest = episodes().find(|episode| self.is_ready(episode))?;
 
         let is_watched = || episodes().all(|episode| self.is_watched(episode));
         let is_admitted = conditions.admit_name(&newest.name_key)
             && (words.is_empty() || words.are_all_in(&searchable_words(newest.series()?)))
             && (!conditions.are_on_details()
-                || conditions.admit_details(self.describing_episode(ages)?))
+                || conditions.admit_details(self.describing_episode(list_keys)?))
             && conditions.is_watched.is_none_or(|wanted| is_watched() == wanted)
             && (!conditions.is_begun || episodes().any(|episode| self.is_begun(episode)))
             && conditions
@@ -264,7 +265,7 @@ impl<'a> Listings<'a> {
 
         let rank = match *sorting {
             Sorting::By(order @ (Order::Newest | Order::Oldest | Order::Rating)) => {
-                self.rank(self.describing_episode(ages)?, order)
+                self.rank(self.describing_episode(list_keys)?, order)
             }
             Sorting::Played => {
                 episodes().map(|episode| self.rank_by(episode, Sorting::Played)).min()?

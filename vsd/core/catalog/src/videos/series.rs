@@ -9,7 +9,7 @@ use super::{
     order::{Order, Rank},
     pager::{Entry, Pager, SeriesSummary},
     title_filter::TitleFilter,
-    video::{AgeKey, VideoSummary},
+    video::{ListKey, VideoSummary},
 };
 
 /// The place of an episode in its series, of a part in its film, or of a clip among others.
@@ -82,7 +82,7 @@ impl<'a> Listings<'a> {
             .titles
             .series
             .values()
-            .filter_map(move |ages| self.listed(ages).next()?.series())
+            .filter_map(move |list_keys| self.listed(list_keys).next()?.series())
     }
 
     /// The seasons of a series that have an episode to play, with the specials last.
@@ -108,24 +108,25 @@ impl<'a> Listings<'a> {
 
     pub(super) fn add_all_series(&self, pager: &mut Pager, filter: &TitleFilter, order: Order) {
         let is_plain = order == Order::Name && *filter == TitleFilter::default();
-        let rank = |ages: &'a BTreeSet<AgeKey>| {
-            let newest = self.listed(ages).next()?;
+        let rank = |list_keys: &'a BTreeSet<ListKey>| {
+            let newest = self.listed(list_keys).next()?;
             if is_plain {
                 return Some(Rank::Unknown);
             }
 
-            let describing = self.describing_episode(ages)?;
-            let is_hidden = filter.is_unwatched && self.listed(ages).all(|it| self.is_watched(it));
+            let describing = self.describing_episode(list_keys)?;
+            let is_hidden =
+                filter.is_unwatched && self.listed(list_keys).all(|it| self.is_watched(it));
             (filter.admits(describing) && !is_hidden).then(|| match order {
                 Order::Added => self.rank(newest, order),
-                Order::Longest => Rank::greatest_first(self.listed(ages).count() as u64),
+                Order::Longest => Rank::greatest_first(self.listed(list_keys).count() as u64),
                 _ => self.rank(describing, order),
             })
         };
 
         let all = self.catalog.titles.series.iter();
         pager.add(
-            all.filter_map(|(name, ages)| Some((rank(ages)?, name))).collect(),
+            all.filter_map(|(name, list_keys)| Some((rank(list_keys)?, name))).collect(),
             Ord::cmp,
             |(_, name)| Entry::Series(self.summary(self.episodes(name))),
         );
@@ -133,13 +134,20 @@ impl<'a> Listings<'a> {
 
     /// One episode of each series, which has its genres, year and rating.
     pub(super) fn describing_episodes(self) -> impl Iterator<Item = &'a VideoSummary> {
-        self.catalog.titles.series.values().filter_map(move |ages| self.describing_episode(ages))
+        self.catalog
+            .titles
+            .series
+            .values()
+            .filter_map(move |list_keys| self.describing_episode(list_keys))
     }
 
     /// An episode that was uploaded alone may be without the details of its series.
-    pub(super) fn describing_episode(self, ages: &'a BTreeSet<AgeKey>) -> Option<&'a VideoSummary> {
-        let with_details = self.listed(ages).find(|episode| episode.details.is_some());
-        with_details.or_else(|| self.listed(ages).next())
+    pub(super) fn describing_episode(
+        self,
+        list_keys: &'a BTreeSet<ListKey>,
+    ) -> Option<&'a VideoSummary> {
+        let with_details = self.listed(list_keys).find(|episode| episode.details.is_some());
+        with_details.or_else(|| self.listed(list_keys).next())
     }
 
     /// Adds the series of these videos whose names are wanted.

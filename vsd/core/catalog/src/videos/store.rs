@@ -37,7 +37,7 @@ use super::{
     limit_index::LimitIndex,
     searchable::WordMatcher,
     title_index::TitleIndex,
-    video::{AgeKey, ContentKey, VideoSummary, WorkKey},
+    video::{ContentKey, ListKey, VideoSummary, WorkKey},
 };
 
 /// Looking a video up takes longer than passing it in a scan, so a limited account that may see more
@@ -47,8 +47,8 @@ const LOOKED_UP_MAX: usize = 10_000;
 /// Summaries of all videos and live assets, and the ids of open uploads.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Catalog {
-    videos: BTreeMap<AgeKey, VideoSummary>,
-    ages: BTreeMap<VideoId, AgeKey>,
+    videos: BTreeMap<ListKey, VideoSummary>,
+    list_keys: BTreeMap<VideoId, ListKey>,
     limit_index: LimitIndex,
     pub(super) copy_index: CopyIndex<WorkKey>,
     pub(super) content_index: CopyIndex<ContentKey>,
@@ -172,17 +172,17 @@ impl Catalog {
     /// The summaries are made in the order in which lists go through them. Their texts then lie in
     /// that order in memory too, which saves each list a cache miss for every video.
     fn read_videos(&mut self, view: &View<'_>) -> Result<(), TableError> {
-        let mut ages = Vec::new();
+        let mut list_keys = Vec::new();
         view.for_each::<Videos>(|video| {
-            ages.push(video.position().key());
+            list_keys.push(video.position().key());
             Ok(())
         })?;
-        self.ages = ages.iter().map(|age @ (.., id)| (*id, *age)).collect();
-        ages.sort_unstable();
+        self.list_keys = list_keys.iter().map(|list_key @ (.., id)| (*id, *list_key)).collect();
+        list_keys.sort_unstable();
 
-        let mut videos = Vec::with_capacity(ages.len());
-        for age @ (.., id) in ages {
-            videos.extend(view.video(id)?.map(|record| (age, self.count_in(&record))));
+        let mut videos = Vec::with_capacity(list_keys.len());
+        for list_key @ (.., id) in list_keys {
+            videos.extend(view.video(id)?.map(|record| (list_key, self.count_in(&record))));
         }
         self.videos = videos.into_iter().collect();
         Ok(())
@@ -256,9 +256,10 @@ impl Catalog {
         top: &FolderPath,
     ) -> impl Iterator<Item = (&'a FolderPath, impl DoubleEndedIterator<Item = &'a VideoSummary>)>
     {
-        let summaries =
-            |ages: &'a BTreeSet<AgeKey>| ages.iter().filter_map(|age| self.videos.get(age));
-        self.limit_index.within(top).map(move |(folder, ages)| (folder, summaries(ages)))
+        let summaries = |list_keys: &'a BTreeSet<ListKey>| {
+            list_keys.iter().filter_map(|list_key| self.videos.get(list_key))
+        };
+        self.limit_index.within(top).map(move |(folder, list_keys)| (folder, summaries(list_keys)))
     }
 
     /// All videos, newest first, including those in the trash.
@@ -279,8 +280,8 @@ impl Catalog {
         let few = account.and_then(|account| self.limit_index.candidates(account, LOOKED_UP_MAX));
 
         let all = few.is_none().then(|| self.videos.range(wanted).map(|(_, video)| video));
-        let few = few.into_iter().flatten().filter(move |age| wanted.contains(age));
-        few.filter_map(|age| self.videos.get(&age)).chain(all.into_iter().flatten())
+        let few = few.into_iter().flatten().filter(move |list_key| wanted.contains(list_key));
+        few.filter_map(|list_key| self.videos.get(&list_key)).chain(all.into_iter().flatten())
     }
 
     /// How many videos that are not in the trash were uploaded after this wall time.
@@ -292,11 +293,11 @@ impl Catalog {
     }
 
     pub fn video(&self, id: VideoId) -> Option<&VideoSummary> {
-        self.videos.get(self.ages.get(&id)?)
+        self.videos.get(self.list_keys.get(&id)?)
     }
 
-    pub(super) fn video_of_age(&self, age: &AgeKey) -> Option<&VideoSummary> {
-        self.videos.get(age)
+    pub(super) fn video_at(&self, list_key: &ListKey) -> Option<&VideoSummary> {
+        self.videos.get(list_key)
     }
 
     /// The summary of an asset, if it is live.
@@ -356,11 +357,11 @@ impl Catalog {
 
     fn set_video(&mut self, id: VideoId, record: Option<&VideoRecord>) {
         // Take back what the old record has added, then add the new one.
-        if let Some((age, old)) =
-            self.ages.remove(&id).and_then(|age| self.videos.remove_entry(&age))
+        if let Some((list_key, old)) =
+            self.list_keys.remove(&id).and_then(|list_key| self.videos.remove_entry(&list_key))
         {
-            self.limit_index.remove(age, &old);
-            self.titles.remove(age, &old);
+            self.limit_index.remove(list_key, &old);
+            self.titles.remove(list_key, &old);
             if let Some(work) = old.work {
                 self.copy_index.remove(work, id);
             }
@@ -373,7 +374,7 @@ impl Catalog {
 
         let Some(record) = record else { return };
         let summary = self.count_in(record);
-        self.ages.insert(id, record.position().key());
+        self.list_keys.insert(id, record.position().key());
         self.videos.insert(record.position().key(), summary);
     }
 

@@ -8,11 +8,11 @@ use vs_library::naming::VideoKind;
 
 use super::{
     cached::Cached,
-    video::{AgeKey, VideoSummary},
+    video::{ListKey, VideoSummary},
 };
 
 /// Videos by a name, newest first within each.
-pub(super) type ByName = BTreeMap<NaturalKey, BTreeSet<AgeKey>>;
+pub(super) type ByName = BTreeMap<NaturalKey, BTreeSet<ListKey>>;
 
 /// An index of series, films and extras by name. It includes videos in the trash, and ignores visibility.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -24,29 +24,29 @@ pub(super) struct TitleIndex {
     /// The films whose title differs from the name in their path, by that title.
     pub(super) retitled: ByName,
     /// The videos of any kind that have the age rating of a series.
-    pub(super) rated_by_series: BTreeSet<AgeKey>,
+    pub(super) rated_by_series: BTreeSet<ListKey>,
     /// The strictest rating of the series in each folder, as derived from `rated_by_series`.
     pub(super) series_folder_ages: Cached<HashMap<String, u8>>,
 }
 
 impl TitleIndex {
-    pub(super) fn insert(&mut self, age: AgeKey, video: &VideoSummary) {
+    pub(super) fn insert(&mut self, list_key: ListKey, video: &VideoSummary) {
         if video.ages.of_series.is_some() {
-            self.rated_by_series.insert(age);
+            self.rated_by_series.insert(list_key);
             self.series_folder_ages = Cached::default();
         }
         for (by_name, name) in self.places_of(video) {
-            by_name.entry(name.clone()).or_default().insert(age);
+            by_name.entry(name.clone()).or_default().insert(list_key);
         }
     }
 
-    pub(super) fn remove(&mut self, age: AgeKey, video: &VideoSummary) {
-        if self.rated_by_series.remove(&age) {
+    pub(super) fn remove(&mut self, list_key: ListKey, video: &VideoSummary) {
+        if self.rated_by_series.remove(&list_key) {
             self.series_folder_ages = Cached::default();
         }
         for (by_name, name) in self.places_of(video) {
             if let Some(videos) = by_name.get_mut(name)
-                && videos.remove(&age)
+                && videos.remove(&list_key)
                 && videos.is_empty()
             {
                 by_name.remove(name);

@@ -27,7 +27,7 @@ use vsd_core_state::{
 use super::{cached::Cached, searchable::Searchable};
 
 /// The place of a video among all, newest first: `ListPosition::key`.
-pub(super) type AgeKey = (u64, u64, VideoId);
+pub(super) type ListKey = (u64, u64, VideoId);
 
 /// Enough of a video to find it, to sort it, and to tell who sees it.
 #[derive(Debug, PartialEq, Eq)]

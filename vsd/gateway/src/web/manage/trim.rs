@@ -35,7 +35,7 @@ use crate::{
             urls,
             words::span,
         },
-        watch::screen::{Screen, Setting},
+        watch::screen::{PlayerContext, Screen},
     },
 };
 
@@ -119,7 +119,7 @@ pub(crate) async fn cut(
 
 async fn own_screen(gateway: &Gateway, call: &Call, name: &str) -> Result<Screen, Failure> {
     let video = own_video(gateway, call, name).await?;
-    Screen::of(gateway, call, &video.id, Setting::Trimming).await
+    Screen::of(gateway, call, &video.id, PlayerContext::Trimming).await
 }
 
 fn show(call: &Call, screen: &Screen, form: &TrimForm, note: Markup) -> Response {

@@ -18,7 +18,7 @@ use vsd_base::{
 
 use super::{
     about::WatchQueue,
-    screen::{Screen, Setting},
+    screen::{PlayerContext, Screen},
 };
 use crate::{
     state::{Gateway, Shared},
@@ -51,7 +51,7 @@ pub(crate) async fn page(
     InPath(name): InPath,
     Params(params): Params<ChannelParams>,
 ) -> Reply {
-    let view = ChannelView::of(&gateway, &call, &name, params, Setting::Page).await?;
+    let view = ChannelView::of(&gateway, &call, &name, params, PlayerContext::Page).await?;
     let channel = &view.channel;
 
     let content = html! {
@@ -86,7 +86,8 @@ pub(crate) async fn embedded(
     InPath(id): InPath<Uuid>,
     Params(params): Params<ChannelParams>,
 ) -> Reply {
-    let view = ChannelView::of(&gateway, &call, &id.to_string(), params, Setting::Embedded).await?;
+    let view =
+        ChannelView::of(&gateway, &call, &id.to_string(), params, PlayerContext::Embedded).await?;
     let content = match &view.screen {
         Some(screen) => html! { (screen.markup) .channel-choice { (view.other_choice()) } },
         None => view.off_air(),
@@ -100,14 +101,14 @@ impl ChannelView {
         call: &Call,
         name: &str,
         params: ChannelParams,
-        setting: Setting,
+        context: PlayerContext,
     ) -> Result<Self, Failure> {
         let channel = gateway.node.live.channel(call, name).await?;
         let is_recording = params.recording && offers_recording(&channel);
         let current = channel.current.as_ref().map(|stream| &stream.video);
 
         let screen = match if is_recording { Some(&channel.last_recording) } else { current } {
-            Some(video) => Some(Screen::of(gateway, call, video, setting).await?),
+            Some(video) => Some(Screen::of(gateway, call, video, context).await?),
             None => None,
         };
         Ok(Self { channel, screen, is_recording })

@@ -39,7 +39,7 @@ use super::parts::{
 };
 use crate::state::{Gateway, Shared};
 use about::{AutoplayMode, WatchQueue};
-use screen::{Screen, Setting};
+use screen::{PlayerContext, Screen};
 
 pub(crate) async fn page(
     State(gateway): Shared,
@@ -47,7 +47,7 @@ pub(crate) async fn page(
     InPath(name): InPath,
     Params(list): Params<ClipList>,
 ) -> Reply {
-    let screen = Screen::of(&gateway, &call, &name, Setting::Page).await?;
+    let screen = Screen::of(&gateway, &call, &name, PlayerContext::Page).await?;
     let video = &screen.video;
     let queue = match in_playlist(&gateway, &call, video, list).await? {
         Some(queue) => queue,
@@ -73,7 +73,7 @@ pub(crate) async fn embedded(
     call: Call,
     InPath(id): InPath<Uuid>,
 ) -> Reply {
-    let screen = Screen::of(&gateway, &call, &id.to_string(), Setting::Embedded).await?;
+    let screen = Screen::of(&gateway, &call, &id.to_string(), PlayerContext::Embedded).await?;
     Ok(screen.frame(&screen.video.title).embedded(&call, screen.markup.clone()))
 }
 

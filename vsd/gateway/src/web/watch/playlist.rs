@@ -17,7 +17,7 @@ use vsd_base::{
 
 use super::{
     about::AutoplayMode,
-    screen::{Screen, Setting},
+    screen::{PlayerContext, Screen},
 };
 use crate::{state::Shared, web::parts::urls};
 
@@ -44,7 +44,7 @@ pub(crate) async fn embedded(
     let video = video
         .ok_or_else(|| Failure::new(ErrorCode::NotFound, "this playlist has no videos yet"))?
         .to_string();
-    let screen = Screen::of(&gateway, &call, &video, Setting::Embedded).await?;
+    let screen = Screen::of(&gateway, &call, &video, PlayerContext::Embedded).await?;
     let v1::Neighbours { number, count, previous, next } =
         library.neighbours_in(&call.caller, &playlist, &video)?;
 

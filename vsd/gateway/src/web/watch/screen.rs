@@ -19,9 +19,9 @@ use crate::{
 
 const OTHER_GATEWAYS_MAX: usize = 8;
 
-/// Where a player stands.
+/// The kind of page that a player is in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Setting {
+pub(crate) enum PlayerContext {
     /// In a page of the library, which remembers where its viewer is.
     Page,
     /// In a frame of another site.
@@ -47,7 +47,7 @@ impl Screen {
         gateway: &Gateway,
         call: &Call,
         name: &str,
-        setting: Setting,
+        context: PlayerContext,
     ) -> Result<Self, Failure> {
         let caller = &call.caller;
         let library = gateway.library();
@@ -55,7 +55,7 @@ impl Screen {
         let mut detail = library.detail(caller, name, Consistency::Stale).await?;
         library.add_audience(caller, &mut detail)?;
         let video = detail.video.take().unwrap_or_default();
-        let may_change = setting != Setting::Embedded && state.may_change(caller, &video.id);
+        let may_change = context != PlayerContext::Embedded && state.may_change(caller, &video.id);
 
         let mut media = None;
         if video.status() == VideoStatus::Ready {
@@ -68,7 +68,7 @@ impl Screen {
         let (markup, script) = match media.as_ref().and_then(|media| media.playable().ok()) {
             Some(presentation) => {
                 let languages =
-                    if setting == Setting::Page { library.languages(caller)? } else { None };
+                    if context == PlayerContext::Page { library.languages(caller)? } else { None };
                 let chapters = &detail.chapters;
                 let player = Player {
                     video: &video,
@@ -77,8 +77,12 @@ impl Screen {
                     gateways: &gateways,
                     languages,
                     // Whoever looks for the place to cut must be able to play all of it.
-                    marks: if setting == Setting::Trimming { &[] } else { &detail.marks },
-                    skips: if setting == Setting::Page { library.skips(caller)? } else { None },
+                    marks: if context == PlayerContext::Trimming { &[] } else { &detail.marks },
+                    skips: if context == PlayerContext::Page {
+                        library.skips(caller)?
+                    } else {
+                        None
+                    },
                 };
                 (player.markup(call), Some("player/player.js"))
             }

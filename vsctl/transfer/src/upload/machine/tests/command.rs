@@ -12,13 +12,13 @@ use vs_wire::v1::{self, SessionState};
 
 use super::cluster::{Cluster, FILE_BYTES, addr_of};
 use crate::upload::{
+    batch_slot::PreviousFile,
     machine::{
         Origin, Setup, Transfer,
         step::{AppendProgress, Checkpoint, Content, Event, Situation, Step},
     },
     options::WaitUntil,
     transfer::session_failure,
-    turn::PreviousFile,
 };
 
 /// A run that takes more steps than this hangs.

@@ -32,20 +32,20 @@ enum Progress {
 
 /// The place of one upload among those of its command. It ends when it is dropped.
 #[derive(Debug)]
-pub struct Turn {
+pub struct BatchSlot {
     /// Whether it is the only file of its command.
     pub is_alone: bool,
     progress: watch::Sender<Progress>,
     previous: Option<watch::Receiver<Progress>>,
 }
 
-impl Turn {
-    /// The turn of an upload that waits for no other.
+impl BatchSlot {
+    /// The slot of an upload that waits for no other.
     pub fn first(is_alone: bool) -> Self {
         Self { is_alone, progress: watch::Sender::new(Progress::Begun), previous: None }
     }
 
-    /// The turn that follows this one.
+    /// The slot that follows this one.
     pub fn next(&self) -> Self {
         Self { previous: Some(self.progress.subscribe()), ..Self::first(false) }
     }
@@ -70,7 +70,7 @@ impl Turn {
     }
 
     pub(crate) fn previous_file(&self) -> PreviousFile {
-        // This is read first, since a turn that has ended cannot stop the batch any more.
+        // This is read first, since a slot that has ended cannot stop the batch any more.
         let is_running =
             self.previous.as_ref().is_some_and(|previous| previous.has_changed().is_ok());
         if self.is_cancelled() {
@@ -112,16 +112,16 @@ mod tests {
     use super::*;
 
     /// Whether an upload may be sent, and whether it may be handed in.
-    fn may(turn: &Turn) -> [bool; 2] {
+    fn may(slot: &BatchSlot) -> [bool; 2] {
         [
-            turn.until_may_send(None).now_or_never().is_some(),
-            turn.until_previous_has_ended().now_or_never().is_some(),
+            slot.until_may_send(None).now_or_never().is_some(),
+            slot.until_previous_has_ended().now_or_never().is_some(),
         ]
     }
 
     #[test]
     fn only_a_short_file_is_sent_before_the_one_before_it_is_accepted() {
-        let first = Turn::first(false);
+        let first = BatchSlot::first(false);
         let second = first.next();
         assert!(second.until_may_send(Some(1)).now_or_never().is_none());
 
@@ -132,7 +132,7 @@ mod tests {
 
     #[test]
     fn a_file_is_sent_while_the_one_before_is_processed_and_handed_in_after_it() {
-        let first = Turn::first(false);
+        let first = BatchSlot::first(false);
         let second = first.next();
         let third = second.next();
         assert_eq!([may(&first), may(&second)], [[true, true], [false, false]]);

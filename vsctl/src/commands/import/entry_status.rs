@@ -3,7 +3,7 @@
 use super::availability::Unavailable;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Fate {
+pub(super) enum EntryStatus {
     /// The library has it, new or not, as the video with this id.
     Stored(String),
     /// It is in the trash, purged, or in the user's archive file.
@@ -20,7 +20,7 @@ pub(super) enum Fate {
     Failed(String),
 }
 
-impl Fate {
+impl EntryStatus {
     pub(super) fn video(&self) -> Option<&String> {
         if let Self::Stored(video) = self { Some(video) } else { None }
     }
