@@ -14,6 +14,7 @@ mod commands;
 mod dev;
 mod grpc;
 mod port;
+mod readiness;
 
 // a build with planted bugs must not store anybody's videos
 const _: () = assert!(

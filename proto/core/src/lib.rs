@@ -38,5 +38,6 @@ pub mod sync;
 pub mod text;
 pub mod tier;
 pub mod token;
+pub mod token_bucket;
 pub mod unit;
 pub mod words;

@@ -101,6 +101,12 @@ pub fn parse_rate(text: &str) -> Result<u64, InvalidQuantity> {
     scaled(size, SIZES).ok_or_else(error)
 }
 
+/// Returns the whole milliseconds of a duration, saturating at `u64::MAX`.
+#[must_use]
+pub fn millis(duration: Duration) -> u64 {
+    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
+}
+
 /// Formats a size like `1.4 GiB`; exact below 1 KiB.
 #[must_use]
 pub fn human_bytes(bytes: u64) -> String {

@@ -15,7 +15,7 @@ use vs_core::{
     limit::SHORT_ID_CHARS,
     natural::NaturalKey,
     text::{fold, is_same_text},
-    unit::{parse_bytes, parse_duration},
+    unit::{millis, parse_bytes, parse_duration},
 };
 use vs_library::name_pattern::NamePattern;
 use vs_library::{camera_names::sort_name, folder::FolderPath, naming::VideoKind};
@@ -373,7 +373,7 @@ fn parse_operand(key: &str, cell: Cell<'_>, value: &str) -> Result<Operand, Stri
             Ok(number) => Ok(Operand::Number(number)),
             Err(_) if key.ends_with("_ms") => {
                 let duration = parse_length(value)?;
-                Ok(Operand::Number(u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)))
+                Ok(Operand::Number(millis(duration)))
             }
             Err(_) => Err(format!("`{value}` is not a number")),
         },

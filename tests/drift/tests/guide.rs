@@ -482,6 +482,7 @@ test_pages! {
     kubernetes: "man/guide/operate/kubernetes.md",
     labs: "man/guide/operate/labs.md",
     console: "man/guide/operate/console.md",
+    earlier_builds: "man/guide/operate/earlier-builds.md",
     monitoring: "man/guide/operate/monitoring.md",
     production_checklist: "man/guide/operate/production-checklist.md",
     restore: "man/guide/operate/restore.md",

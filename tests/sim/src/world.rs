@@ -15,6 +15,7 @@ use vs_core::{
     limit::DEFAULT_WEIGHT_MILLI,
     placement,
     sync::lock,
+    unit::millis,
 };
 use vsd_core_state::meta::{Command, CommandEntry, MemKvStore, Txn, apply::apply};
 
@@ -209,8 +210,7 @@ impl World {
             .sum();
         // clocks always differ a little
         let skew_ms = machine as u64 * SKEW_MS;
-        (WALL_BEGAN_MS + skew_ms + crate::node::millis(self.kernel.now()))
-            .saturating_add_signed(jumped)
+        (WALL_BEGAN_MS + skew_ms + millis(self.kernel.now())).saturating_add_signed(jumped)
     }
 
     pub(crate) fn jump_clock(&self, machine: usize, by_ms: i64) {

@@ -19,13 +19,11 @@ use vs_client::{
 use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
+    unit::millis,
 };
 use vs_wire::v1;
 
-use crate::{
-    clock::{millis, now_ms},
-    ui::Ui,
-};
+use crate::{clock::now_ms, ui::Ui};
 
 /// Time limit of one call in a command without a deadline.
 const CALL_TIMEOUT: Duration = Duration::from_secs(30);

@@ -7,9 +7,9 @@ use futures::future::join_all;
 use uuid::Uuid;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    unit::{human_duration, parse_duration},
+    unit::{human_duration, millis, parse_duration},
 };
-use vsctl_base::{clock::millis, text::hash_text};
+use vsctl_base::text::hash_text;
 use vsctl_terminal::{
     app::App,
     output::{self, human},

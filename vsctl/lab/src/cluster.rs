@@ -16,13 +16,13 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
     state::NodeState,
-    unit::duration_in_words,
+    unit::{duration_in_words, millis},
 };
 use vs_wire::{
     MemberStatus, ProcessStatus,
     v1::{self, Blow},
 };
-use vsctl_base::{calls::fetch_nodes, clock::millis};
+use vsctl_base::calls::fetch_nodes;
 use vsctl_terminal::app::App;
 
 use crate::schedule::{FaultKind, PlannedFault, Severity};

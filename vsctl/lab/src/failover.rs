@@ -7,10 +7,9 @@ use uuid::Uuid;
 use vs_client::{connect::FailoverClient, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    unit::duration_in_words,
+    unit::{duration_in_words, millis},
 };
 use vs_wire::v1::{self, Blow};
-use vsctl_base::clock::millis;
 use vsctl_terminal::{app::App, output};
 
 use crate::{

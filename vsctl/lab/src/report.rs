@@ -6,9 +6,8 @@ use serde::Serialize;
 use serde_json::Value;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    unit::{human_duration, parse_duration},
+    unit::{human_duration, millis, parse_duration},
 };
-use vsctl_base::clock::millis;
 use vsctl_terminal::output::{
     self,
     human::{self, display_value, number, text},

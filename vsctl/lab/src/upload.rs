@@ -10,7 +10,7 @@ use vsctl_transfer::{
     scan::files::Input,
     upload::{
         batch_slot::BatchSlot,
-        limits::RateLimiter,
+        limits::BandwidthLimit,
         one_file::upload_file,
         options::{OnDuplicate, VideoOptions, WaitUntil},
         transfer::{TransferOptions, UploadOutcome},
@@ -58,7 +58,7 @@ pub(crate) async fn upload_test_video(
             ..VideoOptions::default()
         },
         wait,
-        limiter: RateLimiter::new(None),
+        limiter: BandwidthLimit::new(None),
         resumable: false,
         cluster: String::new(),
         session: None,

@@ -12,11 +12,11 @@ use vs_core::{
     error::{Exit, Failure},
     feature::Feature,
     text::sanitize,
-    unit::{format_position, parse_position},
+    unit::{format_position, millis, parse_position},
 };
 use vs_json::clips::ClipRow;
 use vs_wire::v1;
-use vsctl_base::{clock::millis, text::short_id};
+use vsctl_base::text::short_id;
 use vsctl_terminal::{
     app::App,
     output::{self, human},

@@ -10,12 +10,11 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     feature::Feature,
     text::sanitize,
-    unit::{format_position, parse_position},
+    unit::{format_position, millis, parse_position},
 };
 use vs_json::video::MarkRow;
 use vs_library::marks::{Mark, MarkKind, Skips, check_marks};
 use vs_wire::v1;
-use vsctl_base::clock::millis;
 use vsctl_terminal::{
     app::App,
     output::{

@@ -23,7 +23,7 @@ use vsctl_transfer::{
     scan::{files::Input, sidecars::find::SidecarFinder},
     upload::{
         batch_slot::BatchSlot,
-        limits::RateLimiter,
+        limits::BandwidthLimit,
         one_file::upload_file,
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
         source::FileSource,
@@ -109,7 +109,7 @@ async fn upload_source(video: &v1::Video, file: PathBuf, app: &App) -> Result<St
         options: options_for(video, app).await?,
         wait: WaitUntil::Ready,
         verifies_duplicates: false,
-        limiter: RateLimiter::new(None),
+        limiter: BandwidthLimit::new(None),
         resumable: true,
         cluster: find_cluster(app).await?,
         roots: Vec::new(),

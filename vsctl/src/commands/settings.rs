@@ -4,14 +4,11 @@ use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    unit::{parse_duration, parse_rate},
+    unit::{millis, parse_duration, parse_rate},
 };
 use vs_json::settings::{BYTES_PER_SECOND, MILLISECONDS, SWITCH, SettingRow};
 use vs_wire::v1;
-use vsctl_base::{
-    calls::{fetch_settings, set_setting},
-    clock::millis,
-};
+use vsctl_base::calls::{fetch_settings, set_setting};
 use vsctl_terminal::{app::App, output};
 
 use super::redundancy::{COLD_SETTING, review_cold_scheme};

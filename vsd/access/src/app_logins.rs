@@ -1,11 +1,9 @@
 //! The log-ins of Jellyfin's apps. Each device has a token of its own, which is only for watching.
 
-use vs_core::{error::Failure, feature::Feature, hash::Hash, text::sanitize, token::Secret};
-use vsd_base::{
-    boxed,
-    call::Call,
-    system::{as_millis, wall_ms},
+use vs_core::{
+    error::Failure, feature::Feature, hash::Hash, text::sanitize, token::Secret, unit::millis,
 };
+use vsd_base::{boxed, call::Call, system::wall_ms};
 use vsd_core_state::meta::table::{AccountRecord, Grant, TokenRecord};
 
 use crate::{
@@ -39,6 +37,6 @@ impl AccessService {
 /// The token of an app. These apps cannot renew one, so it does not expire. That of a person from
 /// single sign-on does, because the provider does not tell us when somebody has left.
 pub(crate) fn app_token(hash: Hash, account: &AccountRecord, label: &str) -> TokenRecord {
-    let expires_ms = account.external_id.is_some().then(|| wall_ms() + as_millis(SESSION_LIFETIME));
+    let expires_ms = account.external_id.is_some().then(|| wall_ms() + millis(SESSION_LIFETIME));
     TokenRecord { expires_ms, ..TokenRecord::new(hash, Grant::App, Some(account.id), label) }
 }

@@ -7,13 +7,9 @@ use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
+    unit::millis,
 };
-use vsd_base::{
-    boxed,
-    call::Call,
-    opaque_debug,
-    system::{as_millis, wall_ms},
-};
+use vsd_base::{boxed, call::Call, opaque_debug, system::wall_ms};
 use vsd_core_state::{
     access::caller::check_token,
     meta::{
@@ -83,7 +79,7 @@ impl AccessService {
         // No secret has this hash, so only a signed token leads to the session.
         let session = Hash(rand::random());
         let record = TokenRecord {
-            expires_ms: Some(wall_ms() + as_millis(REFRESH_LIFETIME)),
+            expires_ms: Some(wall_ms() + millis(REFRESH_LIFETIME)),
             refreshes: Some(0),
             ..TokenRecord::new(session, Grant::Session, Some(account.id), "application")
         };
@@ -110,7 +106,7 @@ impl AccessService {
         let account = account.ok_or(Rejection::from(Reason::NoAccount))?;
 
         call.audit(&account.name);
-        let expires_ms = wall_ms() + as_millis(REFRESH_LIFETIME);
+        let expires_ms = wall_ms() + millis(REFRESH_LIFETIME);
         let state = self
             .meta
             .change(

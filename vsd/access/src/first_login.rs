@@ -10,12 +10,13 @@ use vs_core::{
     feature::Feature,
     text::shell_quote_path,
     token::{Secret, Token},
+    unit::millis,
 };
 use vsd_base::{
     call::Call,
     config::Config,
     files::write_secret,
-    system::{as_millis, wall_ms},
+    system::wall_ms,
     web_address::{Caveat, WebAddress},
 };
 use vsd_core_state::meta::{
@@ -59,7 +60,7 @@ pub(crate) async fn invite_owner(
     let admin = state.view().token(token.secret.hash())?.and_then(|token| token.account);
     let secret = Secret(rand::random());
     let invitation = TokenRecord {
-        expires_ms: Some(wall_ms() + as_millis(LINK_LIFETIME)),
+        expires_ms: Some(wall_ms() + millis(LINK_LIFETIME)),
         ..TokenRecord::new(secret.hash(), Grant::Invitation, admin, "set-up")
     };
     meta.change_as_node(AccessCommand::TokenAdd(invitation)).await?;

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use prost::Message;
-use vs_core::{codec, error::Failure, hash::Hash, token::Secret};
+use vs_core::{codec, error::Failure, hash::Hash, token::Secret, unit::millis};
 use vs_wire::v1::{self, create_token_request::Grant};
-use vsd_base::{boxed, call::Call, system::as_millis, web_address::LinkBase};
+use vsd_base::{boxed, call::Call, web_address::LinkBase};
 use vsd_core_state::meta::table::TlsStage;
 
 use crate::{
@@ -28,7 +28,7 @@ impl NewToken {
     /// Builds the request that creates this token, without a secret yet.
     fn into_request(self) -> v1::CreateTokenRequest {
         v1::CreateTokenRequest {
-            lifetime_ms: self.lifetime.map(as_millis),
+            lifetime_ms: self.lifetime.map(millis),
             grant: Some(self.grant),
             label: self.label,
             frame_sites: self.frame_sites,

@@ -3,14 +3,10 @@
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use moka::future::Cache;
-use vs_core::{error::Failure, feature::Feature, hash::Hash, id::AccountId, token::Secret};
-use vsd_base::{
-    boxed,
-    call::Call,
-    config::Config,
-    metrics::Metrics,
-    system::{as_millis, wall_ms},
+use vs_core::{
+    error::Failure, feature::Feature, hash::Hash, id::AccountId, token::Secret, unit::millis,
 };
+use vsd_base::{boxed, call::Call, config::Config, metrics::Metrics, system::wall_ms};
 use vsd_core_state::meta::{
     AccessCommand, ExternalProfile, View,
     table::{
@@ -110,7 +106,7 @@ impl Logins {
 
         let secret = Secret(rand::random());
         let session = TokenRecord {
-            expires_ms: Some(wall_ms() + as_millis(SIGN_ON_LIFETIME)),
+            expires_ms: Some(wall_ms() + millis(SIGN_ON_LIFETIME)),
             ..TokenRecord::new(secret.hash(), Grant::Session, Some(account.id), "single sign-on")
         };
         meta.change_as_node(AccessCommand::TokenAdd(session)).await?;

@@ -20,13 +20,9 @@ use vs_core::{
     sync::lock,
     text::fold,
     token::Secret,
+    unit::millis,
 };
-use vsd_base::{
-    boxed,
-    call::Call,
-    metrics::Metrics,
-    system::{as_millis, wall_ms},
-};
+use vsd_base::{boxed, call::Call, metrics::Metrics, system::wall_ms};
 use vsd_core_state::{
     access::limits::{RateLimit, address_group},
     meta::{
@@ -162,7 +158,7 @@ async fn open_session(
     hash: Hash,
     label: &str,
 ) -> Result<(), Failure> {
-    let expires_ms = Some(wall_ms() + as_millis(SESSION_LIFETIME));
+    let expires_ms = Some(wall_ms() + millis(SESSION_LIFETIME));
     let session = TokenRecord {
         expires_ms,
         ..TokenRecord::new(hash, Grant::Session, Some(account.id), label)

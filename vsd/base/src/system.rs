@@ -17,7 +17,10 @@ use nix::sys::{
     signal::Signal,
     statvfs::statvfs,
 };
-use vs_core::error::{ErrorCode, Exit, Failure};
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    unit::millis,
+};
 
 /// Tells systemd a state, `READY=1` or `STOPPING=1` (sd_notify(3)); without systemd it does
 /// nothing.
@@ -119,12 +122,7 @@ pub fn rfc3339(at_ms: u64) -> String {
 
 /// The wall clock, for display.
 pub fn wall_ms() -> u64 {
-    as_millis(SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default())
-}
-
-/// A duration in whole milliseconds, as the wire and stored records have it.
-pub fn as_millis(duration: Duration) -> u64 {
-    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
+    millis(SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default())
 }
 
 /// The name of this machine; empty if it cannot be read.

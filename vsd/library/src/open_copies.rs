@@ -4,8 +4,8 @@
 
 use std::time::Duration;
 
-use vs_core::{error::Failure, id::VideoId};
-use vsd_base::system::{as_millis, wall_ms};
+use vs_core::{error::Failure, id::VideoId, unit::millis};
+use vsd_base::system::wall_ms;
 use vsd_core_catalog::videos::Catalog;
 use vsd_core_state::{
     access::{audience::Audiences, caller::Caller, visibility::Visibility},
@@ -36,7 +36,7 @@ pub fn recent_open_copies(
 ) -> Result<Vec<OpenCopy>, Failure> {
     let Some(account) = caller.account() else { return Ok(Vec::new()) };
     let visibility = Visibility::new(view, caller)?;
-    let earliest_ms = wall_ms().saturating_sub(as_millis(REPORTED_FOR));
+    let earliest_ms = wall_ms().saturating_sub(millis(REPORTED_FOR));
 
     let mut pairs = Vec::new();
     for own in catalog.videos_with_equal_files() {

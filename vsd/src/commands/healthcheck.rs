@@ -2,8 +2,7 @@
 //! curl and for scripts that have just started it.
 
 use std::{
-    io::{self, Read, Write},
-    net::{SocketAddr, TcpStream},
+    net::SocketAddr,
     thread,
     time::{Duration, Instant},
 };
@@ -16,10 +15,10 @@ use vs_core::{
 use vsd_base::system::print;
 
 use super::config_flags::ConfigFlags;
+use crate::readiness;
 
 const TIMEOUT: Duration = Duration::from_secs(5);
 const RETRY_INTERVAL: Duration = Duration::from_millis(100);
-const ANSWER_BYTES_MAX: u64 = 64 << 10;
 
 #[derive(Debug, Args)]
 pub(crate) struct HealthcheckArgs {
@@ -50,24 +49,10 @@ pub(super) fn wait_until_ready(addr: SocketAddr, limit: Duration) -> Result<(), 
 }
 
 fn check_ready(addr: SocketAddr) -> Result<(), Failure> {
-    let why = match get_readyz(addr) {
-        Ok(response) if response.starts_with("HTTP/1.1 200") => return Ok(()),
-        Ok(response) => response.lines().next().unwrap_or("it is starting").to_owned(),
-        Err(error) => error.to_string(),
-    };
+    let Err(why) = readiness::probe(addr, TIMEOUT) else { return Ok(()) };
 
     // Docker takes only the exit statuses 0 and 1, so every cause gets the same error code.
     Err(Failure::new(ErrorCode::TargetMissed, format!("the node at {addr} is not ready"))
         .because(why)
         .hint("vsctl doctor"))
-}
-
-fn get_readyz(addr: SocketAddr) -> io::Result<String> {
-    let mut stream = TcpStream::connect_timeout(&addr, TIMEOUT)?;
-    stream.set_read_timeout(Some(TIMEOUT))?;
-    stream.write_all(b"GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")?;
-
-    let mut response = String::new();
-    stream.take(ANSWER_BYTES_MAX).read_to_string(&mut response)?;
-    Ok(response)
 }

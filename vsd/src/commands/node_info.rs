@@ -6,8 +6,9 @@ use std::{
 };
 
 use vs_client::{cli::file_system::FailureDomains, connect::traffic};
+use vs_core::unit::millis;
 use vs_wire::v1;
-use vsd_base::{config::Config, system::as_millis};
+use vsd_base::config::Config;
 use vsd_cluster::{disks::keeper::DiskKeeper, journal::given_up::keeper::GivenUpKeeper};
 use vsd_core_media::encode::transcript::Transcriber;
 use vsd_core_state::meta::table::Role;
@@ -48,7 +49,7 @@ pub(super) fn local_node_info(
             disks.dirs.iter().map(|dir| dir.chunk_bytes).sum::<u64>() - disks.mirror_bytes;
 
         let activity = v1::Activity {
-            uptime_ms: as_millis(started.elapsed()),
+            uptime_ms: millis(started.elapsed()),
             received_bytes: traffic::received_bytes(),
             sent_bytes: traffic::sent_bytes(),
             read_bytes: store.read_bytes(),

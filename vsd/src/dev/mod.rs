@@ -11,8 +11,6 @@ pub(crate) mod node;
 pub(crate) mod supervisor;
 
 use std::{
-    io::{Read, Write},
-    net::TcpStream,
     path::{Path, PathBuf},
     time::{Duration, Instant},
 };
@@ -23,6 +21,7 @@ use vs_core::error::{ErrorCode, Exit, Failure};
 use vs_wire::v1;
 use vsd_base::system::{exit_for_signal, print, stop_signal};
 
+use crate::readiness;
 use layout::{NODES_MAX, NodeLayout, addr_of, check_free};
 use node::{DevNode, Signals, stop_all};
 use supervisor::supervise;
@@ -32,6 +31,7 @@ use vs_client::connect::Connector;
 const VOTERS_TIMEOUT: Duration = Duration::from_secs(60);
 /// How long a node may take to become ready.
 const READY_TIMEOUT: Duration = Duration::from_secs(30);
+const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Args)]
 pub(crate) struct DevArgs {
@@ -233,13 +233,5 @@ fn wait_ready(node: &mut DevNode, signals: &Signals) -> Result<Option<Signal>, F
 }
 
 fn is_ready(addr: &str) -> bool {
-    let ask = || -> std::io::Result<bool> {
-        let mut stream = TcpStream::connect(addr)?;
-        stream.set_read_timeout(Some(Duration::from_secs(1)))?;
-        stream.write_all(b"GET /readyz HTTP/1.1\r\nhost: vsd\r\nconnection: close\r\n\r\n")?;
-        let mut answer = [0; 12];
-        stream.read_exact(&mut answer)?;
-        Ok(answer.ends_with(b"200"))
-    };
-    ask().unwrap_or(false)
+    addr.parse().is_ok_and(|addr| readiness::probe(addr, PROBE_TIMEOUT).is_ok())
 }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use serde::Serialize;
+use vs_core::unit::millis;
 
 use crate::{player::Player, snapshot::NodeView};
 
@@ -49,12 +50,6 @@ pub struct TrackReport {
     pub bytes: u64,
 }
 
-/// Whole milliseconds.
-#[must_use]
-pub fn ms(time: Duration) -> u64 {
-    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
-}
-
 /// To three decimal places.
 #[must_use]
 pub fn rounded(value: f64) -> f64 {
@@ -81,11 +76,11 @@ impl Player {
     pub fn report(&self, now: Duration, tracks: Vec<TrackReport>) -> Report {
         let stats = self.clock.stats();
         Report {
-            startup_ms: self.counters.first_chunk.map(ms),
+            startup_ms: self.counters.first_chunk.map(millis),
             rebuffer_count: stats.rebuffer_count,
-            rebuffer_ms: ms(stats.rebuffer),
-            avg_buffer_ms: ms(stats.avg_buffer()),
-            played_ms: ms(stats.played),
+            rebuffer_ms: millis(stats.rebuffer),
+            avg_buffer_ms: millis(stats.avg_buffer()),
+            played_ms: millis(stats.played),
             bytes_fetched: self.counters.bytes_fetched,
             bytes_wasted: self.counters.bytes_wasted,
             throughput_mbps: rounded(self.throughput.mean_mbps()),

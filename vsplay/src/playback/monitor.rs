@@ -10,9 +10,9 @@ use std::{
 use serde::Serialize;
 use tokio::sync::watch;
 use vs_client::connect::{FailoverClient, follow::watch_cluster};
-use vs_core::{id::NodeId, state::NodeState, text::sanitize};
+use vs_core::{id::NodeId, state::NodeState, text::sanitize, unit::millis};
 use vs_wire::v1::{ClusterState, NodeInfo};
-use vsplay_core::report::{ms, rounded};
+use vsplay_core::report::rounded;
 
 use super::{engine::Engine, news::ClusterNews};
 
@@ -108,9 +108,9 @@ impl Monitor {
             self.history.pop_front();
         }
         self.history.push_back(Sample {
-            at_ms: ms(engine.now()),
-            position_ms: ms(now.position),
-            buffer_ms: ms(now.ahead),
+            at_ms: millis(engine.now()),
+            position_ms: millis(now.position),
+            buffer_ms: millis(now.ahead),
             fetched_bytes,
             throughput_mbps: rounded(now.throughput_mbps),
         });

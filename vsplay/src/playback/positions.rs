@@ -7,10 +7,9 @@ use std::{fs, io, path::PathBuf, time::Duration};
 
 use futures::{StreamExt, stream};
 use vs_client::{cli::config_file::state_dir, connect::FailoverClient, rpc};
-use vs_core::id::VideoId;
+use vs_core::{id::VideoId, unit::millis};
 use vs_library::watching::is_begun;
 use vs_wire::v1;
-use vsplay_core::report::ms;
 
 /// A position this close to the start or the end gets no file, so the video starts over.
 const MARGIN: Duration = Duration::from_secs(5);
@@ -58,9 +57,9 @@ pub(crate) async fn send(
 ) {
     let request = v1::SetPositionRequest {
         video: video.to_string(),
-        position_ms: ms(position),
+        position_ms: millis(position),
         watched: None,
-        age_ms: age.map(ms),
+        age_ms: age.map(millis),
     };
     match cluster.query(SEND_TIMEOUT, request, rpc!(library.set_position)).await {
         // A file that cannot be removed is sent again, and is then known to be old.

@@ -11,10 +11,10 @@ use std::{
 use serde::Serialize;
 use vs_core::{
     error::Failure,
-    unit::{format_hms, human_bytes},
+    unit::{format_hms, human_bytes, millis},
 };
 use vsplay_core::{
-    report::{Report, ms, rounded},
+    report::{Report, rounded},
     snapshot::{NodeView, PlaybackState},
 };
 
@@ -83,14 +83,14 @@ impl From<&Engine> for Status {
 
         Self {
             state: snapshot.state,
-            position_ms: ms(snapshot.position),
-            duration_ms: ms(snapshot.end),
-            buffer_ms: ms(snapshot.ahead),
+            position_ms: millis(snapshot.position),
+            duration_ms: millis(snapshot.end),
+            buffer_ms: millis(snapshot.ahead),
             held_bytes: snapshot.held_bytes,
             in_flight: snapshot.in_flight,
             throughput_mbps: rounded(snapshot.throughput_mbps),
             rebuffer_count: snapshot.rebuffer_count,
-            rebuffer_ms: ms(snapshot.rebuffer),
+            rebuffer_ms: millis(snapshot.rebuffer),
             failovers: snapshot.failovers,
             bytes_fetched: snapshot.bytes_fetched,
             nodes: snapshot.nodes.iter().map(node).collect(),

@@ -11,10 +11,11 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 use vs_core::{
     limit::MESSAGE_CHARS_MAX,
     text::{counted, sanitize},
+    unit::millis,
 };
 use vs_screen::theme::Theme;
 use vs_wire::v1;
-use vsplay_core::{live::LIVE_DELAY, report::ms};
+use vsplay_core::live::LIVE_DELAY;
 
 use crate::playback::engine::Engine;
 
@@ -92,7 +93,7 @@ impl ChatScene {
 fn position_ms(engine: &Engine) -> Option<u64> {
     let player = &engine.player;
     let is_at_present = player.is_live() && player.position() + 3 * LIVE_DELAY > player.end();
-    (!is_at_present).then(|| ms(player.position()))
+    (!is_at_present).then(|| millis(player.position()))
 }
 
 /// Applies a key to the message that is being typed. Returns that, unless it was sent or given up.

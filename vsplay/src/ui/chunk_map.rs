@@ -8,13 +8,16 @@ use ratatui::{
     text::{Line, Span},
     widgets::{Paragraph, Widget},
 };
-use vs_core::{id::NodeId, unit::format_length};
+use vs_core::{
+    id::NodeId,
+    unit::{format_length, millis},
+};
 use vs_screen::{
     chunk_map::{Extent, Mark, TimeAxis, cell_spans, legend},
     text::pad,
     theme::Theme,
 };
-use vsplay_core::{map::ChunkRole, report::ms, snapshot::PlaybackSnapshot};
+use vsplay_core::{map::ChunkRole, snapshot::PlaybackSnapshot};
 
 use super::scene::{Pane, Scene};
 use crate::playback::monitor::NodeFacts;
@@ -37,7 +40,7 @@ pub(super) fn draw_map(cells: &mut Buffer, area: Rect, scene: &Scene, theme: The
 
     let window = &scene.map.window;
     let columns = width.saturating_sub(LABEL_COLUMNS + progress_columns);
-    let axis = TimeAxis { time_ms: ms(window.start)..ms(window.end), columns };
+    let axis = TimeAxis { time_ms: millis(window.start)..millis(window.end), columns };
 
     let rows = usize::from(inner.height.saturating_sub(1));
     let nodes = shown_nodes(scene, rows);
@@ -103,17 +106,21 @@ fn extents_of(node: NodeId, is_down: bool, scene: &Scene) -> Vec<Extent> {
             ChunkRole::Buffered => Mark::Buffered,
             ChunkRole::Fetching => Mark::Fetching,
         };
-        extents.push(Extent { time_ms: ms(chunk.time.start)..ms(chunk.time.end), mark, bytes: 1 });
+        extents.push(Extent {
+            time_ms: millis(chunk.time.start)..millis(chunk.time.end),
+            mark,
+            bytes: 1,
+        });
     }
     extents
 }
 
 /// Draws the start of the window, and above the cells the playhead and what is buffered.
 fn time_line(axis: &TimeAxis, snapshot: &PlaybackSnapshot, theme: Theme) -> Line<'static> {
-    let playhead = axis.column_of(ms(snapshot.position));
+    let playhead = axis.column_of(millis(snapshot.position));
     let buffered_until = snapshot.position + snapshot.ahead;
     let buffered = if snapshot.ahead > Duration::ZERO {
-        axis.column_of(ms(buffered_until)) - playhead
+        axis.column_of(millis(buffered_until)) - playhead
     } else {
         0
     };

@@ -14,11 +14,11 @@ use vs_core::{
     manifest::TrackKind,
     media::picture::Picture,
     text::sanitize,
+    unit::millis,
 };
 use vsplay_core::{
     event::Event,
     picture::{Frame, Palette},
-    report::ms,
     snapshot::PlaybackState,
 };
 
@@ -251,10 +251,10 @@ impl Dashboard {
             Command::TogglePause if player.is_paused() => Control::Resume,
             Command::TogglePause => Control::Pause,
             Command::SeekBy(seconds) => Control::Seek {
-                position_ms: ms(player.position()).saturating_add_signed(seconds * 1000),
+                position_ms: millis(player.position()).saturating_add_signed(seconds * 1000),
             },
             Command::SeekPercent(percent) => {
-                Control::Seek { position_ms: ms(player.end()) * u64::from(percent) / 100 }
+                Control::Seek { position_ms: millis(player.end()) * u64::from(percent) / 100 }
             }
             Command::Chapter(step) => seek_chapter(engine, step)?,
             Command::Faster => {
@@ -268,7 +268,7 @@ impl Dashboard {
             Command::NextTrack(kind) => next_track(engine, kind)?,
             Command::ToggleNode => self.toggle_marked_node(engine)?,
             Command::NextVideo => Control::Next,
-            Command::Skip => self.skipping.at(ms(player.position()))?.control,
+            Command::Skip => self.skipping.at(millis(player.position()))?.control,
             Command::Quit => Control::Quit,
             Command::Interrupt => return Some(Reaction::Exit(Exit::Interrupted)),
 
@@ -307,7 +307,7 @@ impl Dashboard {
                 } else {
                     &mut self.marks.to_ms
                 };
-                *mark = Some(ms(player.position()));
+                *mark = Some(millis(player.position()));
                 engine.notify(&self.marks.describe(engine.manifest.id));
                 return None;
             }
@@ -341,7 +341,7 @@ impl Dashboard {
         if !self.options.is_interactive || engine.player.state() != PlaybackState::Playing {
             return None;
         }
-        let skip = self.skipping.due_at(ms(engine.player.position()))?;
+        let skip = self.skipping.due_at(millis(engine.player.position()))?;
         engine.notify(&format!("skipped the {}", skip.kind));
         Some(skip.control)
     }
@@ -511,7 +511,7 @@ impl Dashboard {
             VideoContent::Text(self.why_no_picture(engine).unwrap_or_else(|| waiting.to_owned()))
         };
 
-        let offer = self.skipping.at(ms(engine.player.position())).map(|skip| skip.offer());
+        let offer = self.skipping.at(millis(engine.player.position())).map(|skip| skip.offer());
         let log_rows = if self.view.has_panes() { self.screen.height } else { 0 };
 
         Scene {
@@ -611,7 +611,7 @@ fn seek_chapter(engine: &mut Engine, step: ChapterStep) -> Option<Control> {
     };
 
     engine.notify(&format!("chapter: {title}"));
-    Some(Control::Seek { position_ms: ms(*start) })
+    Some(Control::Seek { position_ms: millis(*start) })
 }
 
 /// What is shown, for the header, as in `720p auto`.

@@ -7,12 +7,9 @@ use ratatui::{
     text::{Line, Span, Text},
     widgets::{Clear, Paragraph, RenderDirection, Sparkline, Widget, Wrap},
 };
-use vs_core::unit::{format_length, human_bytes};
+use vs_core::unit::{format_length, human_bytes, millis};
 use vs_screen::{graph::bar, text::wrap, theme::Theme};
-use vsplay_core::{
-    report::ms,
-    snapshot::{PlaybackSnapshot, PlaybackState},
-};
+use vsplay_core::snapshot::{PlaybackSnapshot, PlaybackState};
 
 use super::{
     arrange::split_video,
@@ -117,7 +114,7 @@ pub(crate) fn draw_log(cells: &mut Buffer, area: Rect, scene: &Scene, theme: The
 
     let mut lines = Vec::new();
     for (at, text) in &scene.log[scene.log.len().saturating_sub(rows)..] {
-        let mut time = format_length(ms(*at));
+        let mut time = format_length(millis(*at));
         for part in wrap(text, columns) {
             let label =
                 format!("{:>width$} ", std::mem::take(&mut time), width = LOG_TIME_COLUMNS - 1);

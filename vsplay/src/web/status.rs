@@ -1,10 +1,10 @@
 //! `/api/status`: a line of `--status-json`, and the rest of what the dashboard shows.
 
 use serde_json::{Value, json};
-use vs_core::manifest::TrackKind;
+use vs_core::{manifest::TrackKind, unit::millis};
 use vs_json::{cluster::ClusterRow, video::ChapterRow};
 use vsplay_core::{
-    report::{NodeReport, ms},
+    report::NodeReport,
     snapshot::{Download, NodeView},
 };
 
@@ -27,11 +27,11 @@ pub(super) fn status(engine: &Engine, monitor: &Monitor) -> Value {
     let nodes: Value =
         snapshot.nodes.iter().map(|node| node_json(node, facts.get(&node.id))).collect();
     let log: Value =
-        engine.log.lines().map(|(at, text)| json!({ "at_ms": ms(at), "text": text })).collect();
+        engine.log.lines().map(|(at, text)| json!({ "at_ms": millis(at), "text": text })).collect();
 
     let more = json!({
         "title": engine.manifest.video.title,
-        "target_buffer_ms": ms(snapshot.target_buffer),
+        "target_buffer_ms": millis(snapshot.target_buffer),
         "quality": choice_json(engine, TrackKind::Video),
         "audio": choice_json(engine, TrackKind::Audio),
         "subs": choice_json(engine, TrackKind::Subtitle),
@@ -39,7 +39,7 @@ pub(super) fn status(engine: &Engine, monitor: &Monitor) -> Value {
         "nodes": nodes,
         "downloads": snapshot.downloads.iter().map(download_json).collect::<Value>(),
         "consensus": consensus.state.as_ref().map(ClusterRow::new),
-        "consensus_age_ms": consensus.age.map(ms),
+        "consensus_age_ms": consensus.age.map(millis),
         "log": log,
     });
     merged([json!(Status::from(engine)), more])
@@ -65,7 +65,7 @@ fn download_json(fetch: &Download) -> Value {
         "node": fetch.node.to_string(),
         "received_bytes": fetch.received_bytes,
         "total_bytes": fetch.total_bytes,
-        "elapsed_ms": ms(fetch.elapsed),
+        "elapsed_ms": millis(fetch.elapsed),
     })
 }
 

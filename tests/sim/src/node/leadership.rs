@@ -4,14 +4,14 @@
 use std::{collections::BTreeMap, pin::pin, sync::Arc, time::Duration};
 
 use futures::future::{Either, select};
-use vs_core::{id::NodeId, state::NodeState, sync::lock};
+use vs_core::{id::NodeId, state::NodeState, sync::lock, unit::millis};
 use vsd_core_cluster::cluster::{ClusterNode, ClusterView, MetaState, health::FailureDetector};
 use vsd_core_state::{
     meta::table::{LeaderTerm, NodeRecord},
     timing::Timing,
 };
 
-use super::{KnownLeader, Node, SILENCE_MAX, millis};
+use super::{KnownLeader, Node, SILENCE_MAX};
 use crate::{
     message::{Reply, Request},
     net::Endpoint,

@@ -24,6 +24,7 @@ use futures::channel::oneshot;
 use vs_core::{
     id::{NodeId, UploadId},
     sync::lock,
+    unit::millis,
 };
 use vsd_core_cluster::cluster::{
     ClusterNode, ClusterView, FullNodeReport, health::FailureDetector,
@@ -208,8 +209,4 @@ impl Node {
     fn say(&self, line: impl FnOnce() -> String) {
         self.world.trace.say(|| format!("{} {}", self.id, line()));
     }
-}
-
-pub(crate) fn millis(time: Duration) -> u64 {
-    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }

@@ -11,11 +11,11 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::VideoId,
     text::sanitize,
+    unit::millis,
 };
 use vs_wire::v1;
 use vsctl_base::{
     calls::{all_videos, fetch_settings, fetch_tiers, find_cluster},
-    clock::millis,
     context::Context,
 };
 

@@ -12,7 +12,7 @@ use vsctl_transfer::{
     scan::files::Input,
     upload::{
         batch_slot::BatchSlot,
-        limits::RateLimiter,
+        limits::BandwidthLimit,
         one_file::upload_file,
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
         purpose::{Purpose, SavedFile},
@@ -51,7 +51,7 @@ impl Restorer<'_> {
             options,
             wait: WaitUntil::Ready,
             verifies_duplicates: false,
-            limiter: RateLimiter::new(None),
+            limiter: BandwidthLimit::new(None),
             resumable: self.resumes_uploads
                 && record.original().is_some()
                 && !self.backup.medium.is_bucket(),

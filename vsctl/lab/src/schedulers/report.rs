@@ -5,7 +5,7 @@ use std::time::Duration;
 use serde::Serialize;
 use serde_json::Value;
 use vs_client::cli::OutputFormat;
-use vsctl_base::clock::millis;
+use vs_core::unit::millis;
 use vsctl_terminal::output::{
     self,
     human::{number, text},

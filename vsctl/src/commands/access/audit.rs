@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use clap::Subcommand;
 use vs_client::{cli::flags::positive_duration, rpc};
-use vs_core::{error::Exit, limit::PAGE_ITEMS_MAX};
+use vs_core::{error::Exit, limit::PAGE_ITEMS_MAX, unit::millis};
 use vs_json::values::non_empty;
 use vs_wire::v1;
-use vsctl_base::{audit::AuditRow, clock::millis};
+use vsctl_base::audit::AuditRow;
 use vsctl_terminal::{app::App, output};
 
 use crate::tables::access::AUDIT;

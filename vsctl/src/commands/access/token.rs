@@ -13,12 +13,13 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
     token::{Secret, Token},
+    unit::millis,
 };
 use vs_wire::{
     TokenKind, TokenStatus,
     v1::{self, create_token_request::Grant},
 };
-use vsctl_base::{calls::identity, clock::millis};
+use vsctl_base::calls::identity;
 use vsctl_terminal::{
     app::App,
     output::{self, human, qr},

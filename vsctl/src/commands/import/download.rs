@@ -11,7 +11,7 @@ use vsctl_transfer::{
     scan::{files::Input, sidecars::find::SidecarFinder},
     upload::{
         batch_slot::BatchSlot,
-        limits::RateLimiter,
+        limits::BandwidthLimit,
         one_file::upload_file,
         options::{OnDuplicate, VideoOptions, WaitUntil},
         resume::delete_finished,
@@ -215,7 +215,7 @@ impl Importer<'_> {
             options,
             wait: WaitUntil::Ready,
             verifies_duplicates: false,
-            limiter: RateLimiter::new(None),
+            limiter: BandwidthLimit::new(None),
             resumable: true,
             cluster: self.cluster.clone(),
             roots: Vec::new(),

@@ -15,6 +15,7 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
     manifest::{MisplacedReplica, Part, Track},
     text::sanitize,
+    unit::millis,
 };
 use vs_json::video::STATUSES;
 use vs_wire::{ChunkCheckResult, v1};
@@ -60,7 +61,7 @@ pub(crate) async fn run(args: &LocateArgs, app: &App) -> anyhow::Result<Exit> {
     CHUNK_LOCATIONS.check(&app.style)?;
 
     let (manifest, hashes) = resolve_target(&args.what, app).await?;
-    app.print_staleness(manifest.age.map(vsctl_base::clock::millis));
+    app.print_staleness(manifest.age.map(millis));
     let mut chunks = locate_chunks(&manifest, args, app).await?;
     chunks.retain(|chunk| hashes.as_ref().is_none_or(|hashes| hashes.contains(&chunk.hash)));
     let exit = if args.check { check(manifest.asset, &mut chunks, app).await? } else { Exit::Ok };

@@ -5,13 +5,14 @@ use std::time::Duration;
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
-use vs_core::{error::Exit, text::sanitize, unit::parse_position};
+use vs_core::{
+    error::Exit,
+    text::sanitize,
+    unit::{millis, parse_position},
+};
 use vs_json::live::{ChatRules, MessageRow};
 use vs_wire::v1::{self, ChatMode, moderate_chat_request::Action};
-use vsctl_base::{
-    calls::{change_chat, fetch_chat},
-    clock::millis,
-};
+use vsctl_base::calls::{change_chat, fetch_chat};
 use vsctl_terminal::{app::App, output};
 
 use crate::{

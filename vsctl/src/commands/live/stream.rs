@@ -14,14 +14,14 @@ use vs_core::{
     feature::Feature,
     text::{counted, sanitize},
     token::Secret,
-    unit::{format_length, human_duration},
+    unit::{format_length, human_duration, millis},
 };
 use vs_json::{
     live::{KeyedStreamRow, StreamRow},
     values::{node_name, non_empty},
 };
 use vs_wire::v1::{self, StreamAction, StreamState};
-use vsctl_base::{clock::millis, text::short_id};
+use vsctl_base::text::short_id;
 use vsctl_terminal::{
     app::App,
     output::{self, human, style::Style},

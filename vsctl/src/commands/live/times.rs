@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use jiff::{Timestamp, tz::TimeZone};
 use vs_client::cli::flags::positive_duration;
-use vs_core::unit::duration_in_words;
+use vs_core::unit::{duration_in_words, millis};
 use vs_json::live::parse_start;
-use vsctl_base::clock::{millis, now_ms};
+use vsctl_base::clock::now_ms;
 use vsctl_terminal::output::{human, style::Style};
 
 /// Reads a start as a wall time. `none` is 0, as on the wire.

@@ -17,13 +17,13 @@ use vs_core::{
     id::NodeId,
     state::NodeState,
     text::sanitize,
-    unit::duration_in_words,
+    unit::{duration_in_words, millis},
 };
 use vs_wire::{
     JobKind, WorkStatus,
     v1::{self, NodeChange},
 };
-use vsctl_base::{calls::fetch_nodes, clock::millis};
+use vsctl_base::calls::fetch_nodes;
 use vsctl_terminal::app::App;
 
 use super::{

@@ -10,10 +10,11 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
     state::NodeState,
+    unit::millis,
 };
 use vs_json::cluster::NodeRow;
 use vs_wire::v1;
-use vsctl_base::{calls::fetch_nodes, clock::millis};
+use vsctl_base::calls::fetch_nodes;
 use vsctl_terminal::app::App;
 
 use crate::completion;

@@ -17,9 +17,9 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
     sync::lock,
+    unit::millis,
 };
 use vs_wire::v1;
-use vsctl_base::clock::millis;
 use vsctl_console::actions::Fault;
 
 use super::connection::Connection;

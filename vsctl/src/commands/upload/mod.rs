@@ -29,7 +29,7 @@ use vsctl_transfer::{
     scan::files::{FilePattern, FolderOptions, FoundFiles, Input, InputResult, collect_inputs},
     upload::{
         beside,
-        limits::RateLimiter,
+        limits::BandwidthLimit,
         options::{OnDuplicate, Redundancy, VideoOptions},
         spelling::existing_spelling,
         transfer::TransferOptions,
@@ -215,7 +215,7 @@ pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit>
         verifies_duplicates: args.verify,
         options,
         wait: args.transfer.wait,
-        limiter: RateLimiter::new(args.transfer.bwlimit),
+        limiter: BandwidthLimit::new(args.transfer.bwlimit),
         resumable: !args.no_resume && !repeats,
         cluster,
         roots: args.paths,

@@ -19,7 +19,7 @@ use vsctl_base::text::short_id;
 use vsctl_terminal::{app::App, output};
 use vsctl_transfer::{
     scan::files::{FolderOptions, collect_inputs},
-    upload::{limits::RateLimiter, options::VideoOptions, transfer::TransferOptions},
+    upload::{limits::BandwidthLimit, options::VideoOptions, transfer::TransferOptions},
 };
 
 use super::{
@@ -165,7 +165,7 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         encoding: args.transfer.encoding,
         options,
         wait: args.transfer.wait,
-        limiter: RateLimiter::new(args.transfer.bwlimit),
+        limiter: BandwidthLimit::new(args.transfer.bwlimit),
         resumable: false,
         cluster: String::new(),
         roots: Vec::new(),

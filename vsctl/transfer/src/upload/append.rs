@@ -19,7 +19,7 @@ use vs_client::connect::Client;
 use vs_core::error::{ErrorCode, Failure};
 use vs_wire::{failure_from_status, v1};
 
-use super::{limits::RateLimiter, source::Blocks};
+use super::{limits::BandwidthLimit, source::Blocks};
 
 /// How many requests may wait for the network.
 const QUEUE_LENGTH: usize = 2;
@@ -37,7 +37,7 @@ pub(crate) struct Payload {
     pub(crate) tail: Bytes,
     pub(crate) blocks: Blocks,
     pub(crate) in_advance: bool,
-    pub(crate) limiter: RateLimiter,
+    pub(crate) limiter: BandwidthLimit,
 }
 
 /// A running `Append` call. Dropping it ends the call.

@@ -1,21 +1,22 @@
 //! Limits the bytes a second over all uploads of one command (`--bwlimit`).
 
-use std::{sync::Arc, time::Duration};
+use std::sync::{Arc, Mutex};
 
-use tokio::{sync::Mutex, time::Instant};
-use vs_core::limit::APPEND_BYTES_MAX;
+use tokio::time::{Instant, sleep};
+use vs_core::{limit::APPEND_BYTES_MAX, sync::lock, token_bucket::TokenBucket};
 
-/// Limits the bytes a second of all its clones together.
+/// The `--bwlimit` of a command. All clones share one token bucket.
 #[derive(Clone, Debug)]
-pub struct RateLimiter {
+pub struct BandwidthLimit {
     bytes_per_s: Option<u64>,
-    /// When the bytes acquired so far will have been sent.
-    busy_until: Arc<Mutex<Option<Instant>>>,
+    bucket: Option<Arc<Mutex<TokenBucket>>>,
+    created: Instant,
 }
 
-impl RateLimiter {
+impl BandwidthLimit {
     pub fn new(bytes_per_s: Option<u64>) -> Self {
-        Self { bytes_per_s, busy_until: Arc::default() }
+        let bucket = bytes_per_s.map(|rate| Arc::new(Mutex::new(TokenBucket::new(rate, 0))));
+        Self { bytes_per_s, bucket, created: Instant::now() }
     }
 
     /// The size of the blocks to send. With a limit, each takes about a quarter of a second at
@@ -28,28 +29,22 @@ impl RateLimiter {
 
     /// Waits until these bytes may be sent.
     pub(crate) async fn acquire(&self, bytes: usize) {
-        let Some(rate) = self.bytes_per_s else { return };
+        let Some(bucket) = &self.bucket else { return };
 
-        // The time slot is reserved under the lock, and waited for without it.
-        let begin = {
-            let mut busy_until = self.busy_until.lock().await;
-            let begin = busy_until.unwrap_or_else(Instant::now).max(Instant::now());
-            let takes =
-                u64::try_from(bytes).unwrap_or(u64::MAX).saturating_mul(1_000_000) / rate.max(1);
-            *busy_until = Some(begin + Duration::from_micros(takes));
-            begin
-        };
-        tokio::time::sleep_until(begin).await;
+        let wait = lock(bucket).reserve(self.created.elapsed(), bytes as u64);
+        sleep(wait).await;
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
 
     #[tokio::test]
     async fn the_limit_is_kept() {
-        let limiter = RateLimiter::new(Some(1 << 20));
+        let limiter = BandwidthLimit::new(Some(1 << 20));
         assert_eq!(limiter.block_bytes(), 256 << 10);
         let started = Instant::now();
         for _ in 0..5 {

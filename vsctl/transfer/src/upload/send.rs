@@ -21,7 +21,7 @@ use vsctl_base::{context::Context, ui::ProgressTask};
 use super::{
     append::{AppendCall, Payload, stream_failure, transport_failure},
     batch_slot::BatchSlot,
-    limits::RateLimiter,
+    limits::BandwidthLimit,
     machine::{
         Setup, Transfer,
         step::{AppendProgress, Checkpoint, Content, Display, Event, Situation, Step},
@@ -60,7 +60,7 @@ pub(crate) struct Upload<'a> {
     pub(crate) sidecars: Vec<v1::Sidecar>,
     /// `None` if a later command cannot resume the upload.
     pub(crate) resume_file: Option<(ResumeFile, ResumeRecord)>,
-    pub(crate) limiter: &'a RateLimiter,
+    pub(crate) limiter: &'a BandwidthLimit,
     pub(crate) slot: &'a BatchSlot,
     pub(crate) task: &'a ProgressTask,
 }

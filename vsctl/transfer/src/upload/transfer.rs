@@ -15,7 +15,7 @@ use vs_wire::{
 };
 
 use super::{
-    limits::RateLimiter,
+    limits::BandwidthLimit,
     options::{VideoOptions, WaitUntil},
 };
 
@@ -28,7 +28,7 @@ pub struct TransferOptions {
     pub wait: WaitUntil,
     /// Whether the library has to read its copy of a duplicate.
     pub verifies_duplicates: bool,
-    pub limiter: RateLimiter,
+    pub limiter: BandwidthLimit,
     /// Whether to use resume records.
     pub resumable: bool,
     /// The cluster in the key of resume records.

@@ -8,14 +8,10 @@ use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
     hash::Hash,
+    unit::millis,
 };
 use vs_wire::v1::{self, DeviceRights};
-use vsd_base::{
-    boxed,
-    call::Call,
-    rpc::find_account,
-    system::{as_millis, wall_ms},
-};
+use vsd_base::{boxed, call::Call, rpc::find_account, system::wall_ms};
 use vsd_core_state::{
     access::{caller::Caller, routes::Need},
     meta::{
@@ -167,12 +163,12 @@ fn approver_of(caller: &Caller) -> Result<&AccountRecord, Failure> {
 /// that outlasts their own.
 fn expiry_for(account: &AccountRecord, approver: &Caller, lifetime: Duration) -> u64 {
     if account.external_id.is_none() {
-        return wall_ms() + as_millis(lifetime);
+        return wall_ms() + millis(lifetime);
     }
 
     let own_token = approver.holder().filter(|holder| holder.account.id == account.id);
     let own_expiry_ms = own_token.and_then(|holder| holder.token.expires_ms).unwrap_or(u64::MAX);
-    own_expiry_ms.min(wall_ms() + as_millis(SIGN_ON_LIFETIME))
+    own_expiry_ms.min(wall_ms() + millis(SIGN_ON_LIFETIME))
 }
 
 fn checked_rights(

@@ -6,13 +6,10 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::AccountId,
+    unit::millis,
 };
 use vs_wire::v1;
-use vsd_base::{
-    call::Call,
-    system::{as_millis, wall_ms},
-    web_address::WebAddress,
-};
+use vsd_base::{call::Call, system::wall_ms, web_address::WebAddress};
 use vsd_cluster::testing::call_of;
 use vsd_core_state::{
     access::caller::{Caller, TokenHolder},
@@ -149,7 +146,7 @@ async fn a_code_logs_its_device_in_once_and_a_look_at_it_does_not() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_code_expires() {
     let home = Household::new().await;
-    let asked_at_ms = wall_ms() - as_millis(CODE_LIFETIME);
+    let asked_at_ms = wall_ms() - millis(CODE_LIFETIME);
     let code = home.code_since(asked_at_ms);
 
     assert_eq!(

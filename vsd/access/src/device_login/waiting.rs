@@ -18,9 +18,10 @@ use vs_core::{
     id::AccountId,
     sync::lock,
     token::Secret,
+    unit::millis,
 };
 use vs_wire::v1;
-use vsd_base::{call::Call, metrics::Metrics, system::as_millis};
+use vsd_base::{call::Call, metrics::Metrics};
 use vsd_core_state::{
     access::limits::{RateLimit, address_group},
     meta::table::{Reason, Rejection, tokens::WRONG_PINS_PER_HOUR},
@@ -245,7 +246,7 @@ impl DeviceLogins {
 }
 
 fn has_expired(asked_at_ms: u64, now_ms: u64) -> bool {
-    now_ms.saturating_sub(asked_at_ms) >= as_millis(CODE_LIFETIME)
+    now_ms.saturating_sub(asked_at_ms) >= millis(CODE_LIFETIME)
 }
 
 /// Rounds a wait up to whole seconds, or from a minute on to whole minutes.

@@ -13,11 +13,9 @@ use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
+    unit::millis,
 };
-use vsd_base::{
-    boxed, opaque_debug,
-    system::{as_millis, wall_ms},
-};
+use vsd_base::{boxed, opaque_debug, system::wall_ms};
 use vsd_meta::Meta;
 
 use super::{
@@ -117,7 +115,7 @@ impl Provider {
             state: random_text(),
             nonce: random_text(),
             verifier: random_text(),
-            expires_ms: wall_ms() + as_millis(ATTEMPT_LIFETIME),
+            expires_ms: wall_ms() + millis(ATTEMPT_LIFETIME),
             next: if next.len() <= NEXT_BYTES_MAX { next } else { "/" }.to_owned(),
         };
 

@@ -9,9 +9,10 @@ use vs_core::{
     layout::DesiredState,
     limit::PAGE_ITEMS_MAX,
     state::NodeState,
+    unit::millis,
 };
 use vs_wire::v1;
-use vsd_base::{boxed, call::Call, rpc::previous_response, system::as_millis};
+use vsd_base::{boxed, call::Call, rpc::previous_response};
 use vsd_core_cluster::repair::drain;
 use vsd_core_state::meta::{
     Command, View,
@@ -317,7 +318,7 @@ impl AdminService {
         if let Err(failure) = self.meta.read().await {
             tracing::debug!(%failure, "cannot read after a transfer of leadership");
         }
-        let took_ms = as_millis(began.elapsed());
+        let took_ms = millis(began.elapsed());
         Ok(v1::TransferLeadershipResponse {
             from: from.0,
             to: to.0,

@@ -13,15 +13,12 @@ use std::{
     time::Duration,
 };
 
-use vs_core::error::{ErrorCode, Failure};
-use vs_wire::v1;
-use vsd_base::{
-    boxed,
-    call::Call,
-    config::Config,
-    files::write_atomically,
-    system::{as_millis, wall_ms},
+use vs_core::{
+    error::{ErrorCode, Failure},
+    unit::millis,
 };
+use vs_wire::v1;
+use vsd_base::{boxed, call::Call, config::Config, files::write_atomically, system::wall_ms};
 use vsd_core_state::meta::{Command, apply::held_upgrade_step, table::COMMAND_VERSION};
 use vsd_meta::Meta;
 
@@ -47,7 +44,7 @@ impl UpgradeTimer {
         Arc::new(Self {
             meta,
             data_dir,
-            delay_ms: as_millis(config.metadata.upgrade_delay.0),
+            delay_ms: millis(config.metadata.upgrade_delay.0),
             waited_ms: saved.unwrap_or(0).into(),
         })
     }

@@ -3,7 +3,7 @@
 use std::{fmt, time::Duration};
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
-use vs_core::unit;
+use vs_core::unit::{self, millis};
 
 /// Bytes, written with a unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,7 +52,7 @@ impl<'de> Deserialize<'de> for ByteSize {
 
 impl Serialize for HumanDuration {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let ms = u64::try_from(self.0.as_millis()).unwrap_or(u64::MAX);
+        let ms = millis(self.0);
         let units = [("d", 86_400_000), ("h", 3_600_000), ("min", 60_000), ("s", 1000)];
         let unit = units.into_iter().find(|(_, scale)| ms > 0 && ms.is_multiple_of(*scale));
         let (name, scale) = unit.unwrap_or(("ms", 1));

@@ -21,7 +21,7 @@ use std::{
 };
 
 use tokio_util::sync::CancellationToken;
-use vs_core::id::NodeId;
+use vs_core::{id::NodeId, unit::millis};
 use vsd_base::metrics::{Metrics, Value};
 use vsd_core_cluster::gc::{
     candidates::GcCandidates,
@@ -299,7 +299,7 @@ impl GcTask {
             return;
         }
 
-        let ms = u64::try_from(self.planner.last_pass_duration().as_millis()).unwrap_or(u64::MAX);
+        let ms = millis(self.planner.last_pass_duration());
         self.counters.pass_ms.store(ms, Relaxed);
         let GcStats { dropped, dropped_bytes, outdated, failed } = std::mem::take(&mut self.sum);
         if dropped > 0 {

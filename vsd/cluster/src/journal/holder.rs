@@ -7,8 +7,9 @@ use std::{
 };
 
 use tokio::{sync::Mutex, task::spawn_blocking, time::timeout};
+use vs_core::unit::millis;
 use vs_wire::v1;
-use vsd_base::system::{as_millis, wall_ms};
+use vsd_base::system::wall_ms;
 use vsd_core_cluster::journal::{
     format::{JournalOwner, NodeContext},
     position::LogPosition,
@@ -158,7 +159,7 @@ impl<'a> Holder<'a> {
         }
 
         let age = self.verified_at.map_or(VERIFY_INTERVAL, |at| at.elapsed());
-        let read_back_ms = wall_ms().saturating_sub(as_millis(age));
+        let read_back_ms = wall_ms().saturating_sub(millis(age));
         report.read_back_ms = Some(report.read_back_ms.unwrap_or(u64::MAX).min(read_back_ms));
     }
 

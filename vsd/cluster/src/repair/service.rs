@@ -8,12 +8,13 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
     text::counted,
+    unit::millis,
 };
 use vs_wire::{
     WorkStatus,
     v1::{self, RebalanceAction, RepairAction},
 };
-use vsd_base::{boxed, system::as_millis};
+use vsd_base::boxed;
 use vsd_core_cluster::repair::{ActionTarget, OperatorAction, WorkState};
 use vsd_core_state::meta::table::SettingName;
 use vsd_meta::{Meta, service::MetaError};
@@ -173,7 +174,7 @@ impl RepairService {
             bytes_done: repair.bytes_done,
             bytes_per_s: repair.bytes_per_s,
             bytes_per_s_max: rate,
-            eta_ms: repair.eta.map(as_millis),
+            eta_ms: repair.eta.map(millis),
             waiting: repair.wait_reasons,
             job: repair.job.map(|job| job.0),
         })
@@ -229,7 +230,7 @@ impl RepairService {
             bytes_done: moves.bytes_done,
             bytes_per_s: moves.bytes_per_s,
             bytes_per_s_max: view.setting(SettingName::RepairRate).map_err(MetaError::from)?,
-            eta_ms: moves.eta.map(as_millis),
+            eta_ms: moves.eta.map(millis),
             waiting,
             job: moves.job.map(|job| job.0),
         })

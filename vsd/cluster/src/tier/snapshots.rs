@@ -15,13 +15,10 @@ use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
     hash::Hash,
+    unit::millis,
 };
 use vs_wire::v1;
-use vsd_base::{
-    boxed,
-    call::Call,
-    system::{as_millis, wall_ms},
-};
+use vsd_base::{boxed, call::Call, system::wall_ms};
 use vsd_core_cluster::{
     cluster::{MetaState, NodeHost},
     tier::client::TierClient,
@@ -112,7 +109,7 @@ impl TierService {
             return Ok(false);
         }
 
-        let interval_ms = as_millis(self.meta.timing().tier_snapshot);
+        let interval_ms = millis(self.meta.timing().tier_snapshot);
         let last = tier.snapshots.last.filter(|last| Some(last.claim) == tier.claim);
         let age_ms = last.map_or(u64::MAX, |last| wall_ms().abs_diff(last.taken_ms));
         if age_ms < interval_ms {

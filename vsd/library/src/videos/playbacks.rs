@@ -6,9 +6,8 @@ use std::{
     time::{Duration, Instant},
 };
 
-use vs_core::{id::VideoId, sync::lock};
+use vs_core::{id::VideoId, sync::lock, unit::millis};
 use vs_wire::v1;
-use vsd_base::system::as_millis;
 use vsd_core_state::{
     access::caller::Caller,
     meta::table::{AssetRecord, VideoRecord},
@@ -84,7 +83,7 @@ impl Playbacks {
             title: report.title.clone(),
             position_ms: report.position_ms,
             duration_ms: report.duration_ms,
-            age_ms: as_millis(report.at.elapsed()),
+            age_ms: millis(report.at.elapsed()),
         };
         let mut items: Vec<_> = reports.iter().map(to_wire).collect();
         items.sort_by_key(|playback| playback.age_ms);

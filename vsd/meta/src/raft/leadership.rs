@@ -14,8 +14,12 @@ use std::{
 
 use openraft::{RaftMetrics, ServerState};
 use tokio::sync::{Notify, watch};
-use vs_core::{id::NodeId, sync::lock, unit::DAY_MS};
-use vsd_base::{poll::Poller, system::as_millis};
+use vs_core::{
+    id::NodeId,
+    sync::lock,
+    unit::{DAY_MS, millis},
+};
+use vsd_base::poll::Poller;
 use vsd_core_state::{
     meta::table::LeaderTerm,
     raft::election::{ElectionTimeout, ElectionTimer},
@@ -92,7 +96,7 @@ impl Leadership {
         metrics: watch::Receiver<Metrics>,
         election_timeout: Duration,
     ) -> Self {
-        let min_ms = as_millis(election_timeout);
+        let min_ms = millis(election_timeout);
         let election =
             ElectionTimer::new(ElectionTimeout { min_ms, max_ms: 2 * min_ms }, 0, rand::random());
         let heard = Mutex::new(LeaderContact {
@@ -168,7 +172,7 @@ impl Leadership {
 
     /// Milliseconds since this tracker was created: the clock of the election timer.
     pub(crate) fn now_ms(&self) -> u64 {
-        as_millis(self.0.began.elapsed())
+        millis(self.0.began.elapsed())
     }
 
     /// The leader, provided that it was confirmed within [`Self::contact_timeout`].

@@ -40,11 +40,11 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{ClusterId, NodeId},
     sync::lock,
+    unit::millis,
 };
 use vs_wire::{
     MESSAGE_BYTES_MAX, failure_from_status, status_from_failure, v1::peer_client::PeerClient,
 };
-use vsd_base::system::as_millis;
 use vsd_core_state::meta::{TableError, View};
 
 /// What a connection between nodes begins with.
@@ -205,7 +205,7 @@ impl Peers {
     pub(crate) fn leader_status(&self) -> (u64, bool) {
         let (voters, settled) = lock(&self.0.leading).clone();
         let silence = if voters.is_empty() { Duration::MAX } else { self.since_quorum(&voters) };
-        (as_millis(silence), settled)
+        (millis(silence), settled)
     }
 
     /// How long ago a majority of each of these sets had answered this node as its leader.

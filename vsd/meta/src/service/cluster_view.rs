@@ -16,12 +16,13 @@ use vs_core::{
     id::{Epoch, NodeId},
     state::NodeState,
     sync::lock,
+    unit::millis,
 };
 use vs_wire::{MemberStatus, v1};
 use vsd_base::{
     boxed,
     poll::{BEAT, next_poll},
-    system::{as_millis, wall_ms},
+    system::wall_ms,
 };
 use vsd_core_cluster::cluster::{self, health::FailureDetector, view::DiskUsage};
 use vsd_core_state::{
@@ -275,7 +276,7 @@ impl ClusterMonitor {
             return HashMap::new();
         };
         for heard_ms in received.nodes.iter_mut().filter_map(|node| node.heard_ms.as_mut()) {
-            *heard_ms += as_millis(at.elapsed());
+            *heard_ms += millis(at.elapsed());
         }
 
         let member = |id| received.members.iter().find(|member| member.id == id).cloned();
@@ -438,7 +439,7 @@ impl ClusterMonitor {
             state.last_election_ms = None;
             self.apply_probes(&mut state.members);
         } else if has_seen_election && let Some(last) = elected.last {
-            state.last_election_ms = state.last_election_ms.or(Some(as_millis(last.elapsed())));
+            state.last_election_ms = state.last_election_ms.or(Some(millis(last.elapsed())));
         }
 
         for node in &mut state.nodes {
@@ -479,7 +480,7 @@ impl ClusterMonitor {
             member.voter = membership.voter_ids().any(|voter| voter == *id);
             member.r#match = replication.get(id).copied().flatten().map_or(0, |id| id.index);
             member.lag = own.last.saturating_sub(member.r#match);
-            member.heartbeat_ms = self.0.peers.last_answer(node).map(|at| as_millis(at.elapsed()));
+            member.heartbeat_ms = self.0.peers.last_answer(node).map(|at| millis(at.elapsed()));
 
             // a node that does not answer is not shown as taking part
             let is_down = self.liveness(node).0 == NodeState::Down
@@ -527,10 +528,10 @@ impl ClusterMonitor {
             Some((at, state)) => (at.elapsed(), state),
             None => (Duration::MAX, self.build_from_log(metrics)?),
         };
-        state.age_ms = (age < Duration::MAX).then(|| as_millis(age));
+        state.age_ms = (age < Duration::MAX).then(|| millis(age));
         let elected_ms =
             if state.term == metrics.current_term { state.last_election_ms } else { None };
-        state.last_election_ms = elected_ms.map(|ms| ms.saturating_add(as_millis(age)));
+        state.last_election_ms = elected_ms.map(|ms| ms.saturating_add(millis(age)));
 
         if age > STATE_MAX_AGE {
             for member in &mut state.members {

@@ -14,6 +14,7 @@ use vs_core::{
     layout::{Layout, LayoutNode},
     placement::FullNodes,
     sync::lock,
+    unit::millis,
 };
 use vs_wire::v1;
 use vsd_base::{
@@ -21,7 +22,6 @@ use vsd_base::{
     call::{Call, CommandOrigin},
     metrics::{Metrics, Value},
     poll::Poller,
-    system::as_millis,
 };
 use vsd_core_catalog::videos::Catalog;
 use vsd_core_cluster::{
@@ -224,7 +224,7 @@ impl Meta {
             .leadership
             .state_age(applied)
             .unwrap_or_else(|| self.inner.state.since_last_entry());
-        let age_ms = as_millis(age);
+        let age_ms = millis(age);
         StaleRead { state: self.inner.state.read(), age_ms }
     }
 

@@ -15,9 +15,10 @@ use tokio_util::sync::CancellationToken;
 use vs_core::{
     error::ErrorCode,
     id::{ClusterId, NodeId},
+    unit::millis,
 };
 use vs_wire::v1;
-use vsd_base::{boxed, call::CommandOrigin, config::JournalMode, system::as_millis};
+use vsd_base::{boxed, call::CommandOrigin, config::JournalMode};
 use vsd_core_cluster::cluster::FullNodeReport;
 use vsd_core_state::{
     meta::{Command, LayoutCache, table::COMMAND_VERSION},
@@ -431,7 +432,7 @@ pub(crate) fn check_consistency(
 
 /// openraft's configuration. Its heartbeats and elections are off, because [`Elections`] runs them.
 pub(crate) fn raft_config(snapshot_entries: u64, election_timeout: Duration) -> Config {
-    let vote_timeout_ms = as_millis(election_timeout) * VOTE_TIMEOUT_PERCENT / 100;
+    let vote_timeout_ms = millis(election_timeout) * VOTE_TIMEOUT_PERCENT / 100;
     Config {
         cluster_name: "v-stack".to_owned(),
         heartbeat_interval: APPEND_TIMEOUT_MS,

@@ -99,7 +99,8 @@ fn check(
 
 #[cfg(test)]
 mod tests {
-    use vsd_base::system::as_millis;
+
+    use vs_core::unit::millis;
 
     use super::*;
 
@@ -109,7 +110,7 @@ mod tests {
         let authority = Authority::generate().expect("an authority");
         let certificate = |authority: &Authority, hosts: &[&str], day: u32| {
             let hosts: Vec<_> = hosts.iter().map(|host| (*host).to_owned()).collect();
-            let now_ms = as_millis(DAY * (20_000 + day));
+            let now_ms = millis(DAY * (20_000 + day));
             load_or_issue(dir.path(), authority, &hosts, now_ms).expect("issued").cert[0].clone()
         };
 

@@ -23,7 +23,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{AssetId, NodeId},
     sync::lock,
-    unit::human_bytes,
+    unit::{human_bytes, millis},
 };
 use vs_wire::{
     status_from_failure,
@@ -32,7 +32,7 @@ use vs_wire::{
         fault_server::{Fault, FaultServer},
     },
 };
-use vsd_base::{config::Config, steps, system::as_millis, writer_stall};
+use vsd_base::{config::Config, steps, writer_stall};
 use vsd_core_engine::storage::ChunkKey;
 
 use super::faulty_disk::{DiskFault, DiskFaults};
@@ -101,7 +101,7 @@ impl FaultInjector {
         let links = faults.lines.iter().map(link_fault).collect::<Result<_, _>>()?;
         let disk = faults.disk.unwrap_or_default();
         let disk = DiskFault {
-            delay: millis(disk.delay_ms),
+            delay: duration_of_ms(disk.delay_ms),
             is_full: disk.full,
             is_unreadable: disk.unreadable,
         };
@@ -127,7 +127,7 @@ impl FaultInjector {
     }
 }
 
-fn millis(ms: u32) -> Duration {
+fn duration_of_ms(ms: u32) -> Duration {
     Duration::from_millis(ms.into())
 }
 
@@ -139,7 +139,7 @@ fn link_fault(line: &v1::BadLine) -> Result<(SocketAddr, LinkFault), Failure> {
         )
     })?;
     let fault = LinkFault {
-        delay: millis(line.delay_ms),
+        delay: duration_of_ms(line.delay_ms),
         loss_permille: line.loss_permille.min(PERMILLE),
         block_outgoing: line.cut_out,
         block_incoming: line.cut_in,
@@ -264,7 +264,7 @@ impl Fault for FaultService {
             node: self.node.0,
             supervisor: injector.supervisor.to_string(),
             faults: Some(faults),
-            left_ms: as_millis(left),
+            left_ms: millis(left),
         }))
     }
 

@@ -5,14 +5,10 @@ use std::{io, sync::Arc, time::Duration};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
-    unit::human_bytes,
+    unit::{human_bytes, millis},
 };
 use vs_wire::v1::{self, CareAction, CareJob, CareState};
-use vsd_base::{
-    boxed,
-    metrics::Metrics,
-    system::{as_millis, wall_ms},
-};
+use vsd_base::{boxed, metrics::Metrics, system::wall_ms};
 use vsd_core_engine::maintenance::{
     CompactionReport, MaintenanceAction, MaintenanceConfig, RunState, ScrubCounters, ScrubReport,
     ScrubStatus,
@@ -193,7 +189,7 @@ fn state_to_wire(state: RunState) -> i32 {
 
 /// When something is due by the wall clock.
 fn due_at_ms(wait: Duration) -> u64 {
-    wall_ms().saturating_add(as_millis(wait))
+    wall_ms().saturating_add(millis(wait))
 }
 
 fn scrub_status(worker: &MaintenanceWorker) -> v1::CareStatus {
@@ -240,7 +236,7 @@ fn scrub_status(worker: &MaintenanceWorker) -> v1::CareStatus {
         superblock: None,
         bytes_per_s: status.bytes_per_s,
         bytes_per_s_max: status.bytes_per_s_max,
-        eta_ms: status.eta.map(as_millis),
+        eta_ms: status.eta.map(millis),
         next_at_ms: status.next_in.map(due_at_ms),
         damaged: status.damaged,
         notes,
@@ -281,7 +277,7 @@ fn compaction_status(worker: &MaintenanceWorker) -> v1::CareStatus {
         bytes_done,
         bytes_per_s: status.bytes_per_s,
         bytes_per_s_max: status.bytes_per_s_max,
-        eta_ms: status.eta.map(as_millis),
+        eta_ms: status.eta.map(millis),
         next_at_ms: status.next_in.map(due_at_ms),
         notes: status
             .blocked_by

@@ -17,11 +17,11 @@ use std::{
 
 use futures::executor::block_on;
 use serde::{Deserialize, Serialize};
-use vs_core::sync::lock;
+use vs_core::{sync::lock, unit::millis};
 use vsd_base::{
     config,
     files::write_atomically,
-    system::{as_millis, local_ms, wall_ms},
+    system::{local_ms, wall_ms},
 };
 use vsd_core_engine::{
     maintenance::{
@@ -430,7 +430,7 @@ fn load_saved<D: Disk + 'static>(dir: &Directory<D>) -> Option<MaintenanceFile> 
 
 /// Rates and intervals of maintenance.
 pub fn maintenance_config(storage: &config::StorageConfig) -> MaintenanceConfig {
-    let interval_ms = as_millis(storage.scrub_interval.0);
+    let interval_ms = millis(storage.scrub_interval.0);
     MaintenanceConfig {
         scrub: ScrubConfig {
             interval_ms,

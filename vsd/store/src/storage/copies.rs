@@ -2,8 +2,8 @@
 
 use std::sync::atomic::Ordering::Relaxed;
 
-use tokio::{task::spawn_blocking, time::sleep_until};
-use vs_core::id::AssetId;
+use tokio::{task::spawn_blocking, time::sleep};
+use vs_core::{id::AssetId, sync::lock};
 use vsd_core_engine::{
     copies::dirs::{Copies, DirView, LocalDirs, ReconcilerHost},
     storage::{
@@ -87,11 +87,18 @@ impl<D: Disk + 'static> ReconcilerHost for ChunkStore<D> {
     }
 
     async fn throttle(&self, bytes: u64) {
-        if bytes > 0
-            && let Some(policy) = self.policy.as_ref()
-        {
-            sleep_until(self.throttle.reserve(bytes, policy.copy_bytes_per_s())).await;
+        let Some(policy) = &self.policy else { return };
+        if bytes == 0 {
+            return;
         }
+
+        let now = self.opened.elapsed();
+        let wait = {
+            let mut pace = lock(&self.copy_pace);
+            pace.set_rate(now, policy.copy_bytes_per_s());
+            pace.reserve(now, bytes)
+        };
+        sleep(wait).await;
     }
 
     fn on_healed(&self, dir: usize) {

@@ -1,9 +1,8 @@
 //! Which chunks may be copied between the disks, and how fast.
 
-use std::{fmt::Debug, sync::Mutex, time::Duration};
+use std::fmt::Debug;
 
-use tokio::time::Instant;
-use vs_core::{id::AssetId, sync::lock};
+use vs_core::id::AssetId;
 use vsd_core_engine::storage::ChunkKey;
 
 /// What the store has to know of the metadata. A store without it spreads all chunks.
@@ -19,21 +18,4 @@ pub trait AssetPolicy: Debug + Send + Sync {
 
     /// Returns how fast chunks may be copied between the disks.
     fn copy_bytes_per_s(&self) -> u64;
-}
-
-/// Spaces out the batches of the reconciler. The time that a batch takes counts towards its pause.
-#[derive(Debug, Default)]
-pub(super) struct Throttle {
-    next_start: Mutex<Option<Instant>>,
-}
-
-impl Throttle {
-    /// Returns when a batch may start.
-    pub(super) fn reserve(&self, bytes: u64, bytes_per_s: u64) -> Instant {
-        let mut next_start = lock(&self.next_start);
-        let start = next_start.map_or_else(Instant::now, |at| at.max(Instant::now()));
-        *next_start =
-            Some(start + Duration::from_secs_f64(bytes as f64 / bytes_per_s.max(1) as f64));
-        start
-    }
 }

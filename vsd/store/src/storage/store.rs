@@ -20,7 +20,7 @@ use std::{
         mpsc::{self, RecvTimeoutError},
     },
     thread::{self, JoinHandle},
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 use bytes::Bytes;
@@ -32,6 +32,7 @@ use vs_core::{
     state::ReplicaState,
     sync::lock,
     text::counted,
+    token_bucket::TokenBucket,
 };
 use vsd_base::{boxed, system::wall_ms};
 use vsd_core_engine::{
@@ -47,7 +48,7 @@ use vsd_core_engine::{
 };
 
 use super::{
-    copy_policy::{AssetPolicy, Throttle},
+    copy_policy::AssetPolicy,
     directory::{Directory, ReadPermit},
     disk::RealDisk,
     gc_fence::{AssetWatch, SharedGcFence},
@@ -80,7 +81,9 @@ pub struct ChunkStore<D: Disk = RealDisk> {
     topology: Topology,
     pub(super) policy: Option<Box<dyn AssetPolicy>>,
     writer: ChunkWriter,
-    pub(super) throttle: Throttle,
+    /// Spaces out the batches of the reconciler, on a clock that starts at `opened`.
+    pub(super) copy_pace: Mutex<TokenBucket>,
+    pub(super) opened: Instant,
     opened_ms: u64,
     gc_fence: Arc<SharedGcFence>,
     checks: Semaphore,
@@ -135,7 +138,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
             topology: Topology::separate(dirs.len()),
             policy: None,
             writer: ChunkWriter::default(),
-            throttle: Throttle::default(),
+            copy_pace: Mutex::new(TokenBucket::new(1, 0)),
+            opened: Instant::now(),
             dirs,
             unusable,
             opened_ms: wall_ms(),

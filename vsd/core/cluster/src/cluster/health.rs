@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use vs_core::{id::NodeId, state::NodeState};
+use vs_core::{id::NodeId, state::NodeState, unit::millis};
 use vsd_core_state::timing::Timing;
 
 /// How long a node is silent before it is suspect.
@@ -30,7 +30,7 @@ pub struct FailureDetector {
 impl FailureDetector {
     #[must_use]
     pub fn new(timing: &Timing, now_ms: u64) -> Self {
-        let down_after_ms = u64::try_from(timing.down_after.as_millis()).unwrap_or(u64::MAX);
+        let down_after_ms = millis(timing.down_after);
         Self {
             down_after_ms,
             watching_since_ms: now_ms,

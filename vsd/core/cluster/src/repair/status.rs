@@ -2,8 +2,7 @@
 
 use std::{sync::Mutex, time::Duration};
 
-use vs_core::{id::JobId, sync::lock};
-use vsd_core_engine::rate::TokenBucket;
+use vs_core::{id::JobId, sync::lock, token_bucket::TokenBucket};
 
 use super::margin::Margin;
 use crate::cluster::{io::NodeHost, view::FullNodeReport};

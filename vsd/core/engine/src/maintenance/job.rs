@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use vs_core::unit::millis;
 
 /// What an operator can do with a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,7 +31,7 @@ pub enum RunState {
 
 /// Whole milliseconds since `ticked`, which is advanced by them. 0 if the clock goes backwards.
 pub(crate) fn passed_ms(ticked: &mut Duration, now: Duration) -> u64 {
-    let ms = u64::try_from(now.saturating_sub(*ticked).as_millis()).unwrap_or(u64::MAX);
+    let ms = millis(now.saturating_sub(*ticked));
     *ticked += Duration::from_millis(ms);
     ms
 }

@@ -13,6 +13,7 @@ use std::{
 };
 
 use serde::{Deserialize, Serialize};
+use vs_core::token_bucket::TokenBucket;
 
 use super::{
     compact::{CompactionCheckpoint, CompactionConfig, CompactionReport, CompactionScheduler},
@@ -23,7 +24,7 @@ use super::{
     scrub::{ScrubCheckpoint, ScrubConfig, ScrubReport, ScrubScheduler, check_cost},
 };
 use crate::{
-    rate::{ThroughputMeter, TokenBucket},
+    rate::ThroughputMeter,
     storage::{
         chunk::ChunkKey,
         reader::{ChunkReadError, Stats},

@@ -15,7 +15,7 @@ mod tests;
 
 use std::time::Duration;
 
-use vs_core::feature::Feature;
+use vs_core::{feature::Feature, unit::millis};
 
 use crate::{
     meta::{
@@ -150,8 +150,4 @@ pub fn is_upkeep(command: &Command) -> bool {
         Command::Batch { entries } => entries.iter().all(|entry| is_upkeep(&entry.command)),
         command => matches!(command, Command::Tick { .. } | Command::Housekeep { .. }),
     }
-}
-
-fn millis(duration: Duration) -> u64 {
-    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }

@@ -10,7 +10,7 @@ use uuid::Uuid;
 use vs_core::{
     error::{ErrorCode, Failure},
     limit::TITLE_CHARS_MAX,
-    unit::{format_position, parse_position},
+    unit::{format_position, millis, parse_position},
 };
 use vs_wire::v1;
 use vsd_base::{
@@ -19,7 +19,6 @@ use vsd_base::{
         problem::{Reply, invalid},
         request::InPath,
     },
-    system::as_millis,
 };
 use vsd_core_state::meta::table::SettingName;
 
@@ -60,7 +59,7 @@ impl TrimForm {
     fn request(&self, video: &str) -> Result<v1::MakeClipRequest, Failure> {
         let position_ms = |text: &str| match text.trim() {
             "" => Ok(None),
-            text => parse_position(text).map(|at| Some(as_millis(at))).map_err(invalid),
+            text => parse_position(text).map(|at| Some(millis(at))).map_err(invalid),
         };
         Ok(v1::MakeClipRequest {
             video: video.to_owned(),

@@ -6,9 +6,8 @@ use std::{
 };
 
 use serde::{Deserialize, Serialize};
-use vs_core::{codec, hash::Hash, id::NodeId, state::NodeState};
+use vs_core::{codec, hash::Hash, id::NodeId, state::NodeState, unit::millis};
 use vs_wire::{MemberStatus, v1};
-use vsd_base::system::as_millis;
 
 use super::list::{Change, Incident, IncidentList, Subject};
 
@@ -220,7 +219,7 @@ impl IncidentLog {
             } else {
                 codec::encode(&self.known.confirmed)
             },
-            leading_ms: Some(self.leading_since.map_or(0, |since| as_millis(now - since))),
+            leading_ms: Some(self.leading_since.map_or(0, |since| millis(now - since))),
         }
     }
 
@@ -232,7 +231,7 @@ impl IncidentLog {
         let Ok(of_leader) = codec::decode::<IncidentList>(&answer.encoded) else { return };
 
         let has_led_meanwhile =
-            self.unconfirmed_since.is_some_and(|since| leading_ms > as_millis(now - since));
+            self.unconfirmed_since.is_some_and(|since| leading_ms > millis(now - since));
         let was_cut_off = has_led_meanwhile || self.has_own_failure(&of_leader);
         if has_offered_all {
             self.known.confirmed = of_leader.clone();
