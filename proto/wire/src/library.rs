@@ -1,6 +1,10 @@
 //! Conversions for folders, playlists, the facts of videos and the preferences of viewers.
 
-use vs_core::{error::Failure, text::counted};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::VideoId,
+    text::counted,
+};
 use vs_library::{
     about::{About, Actor},
     dates::date::{DateSource, RecordedDate},
@@ -15,7 +19,26 @@ use vs_library::{
 
 use crate::v1::{self, change_playlist_request::Change, entry::Item};
 
+impl v1::Stream {
+    /// # Errors
+    /// If the message has no valid id.
+    pub fn video_id(&self) -> Result<VideoId, Failure> {
+        parse_video_id(&self.video)
+    }
+}
+
+fn parse_video_id(text: &str) -> Result<VideoId, Failure> {
+    text.parse()
+        .map_err(|_| Failure::new(ErrorCode::Internal, format!("invalid video id `{text}`")))
+}
+
 impl v1::Video {
+    /// # Errors
+    /// If the message has no valid id.
+    pub fn video_id(&self) -> Result<VideoId, Failure> {
+        parse_video_id(&self.id)
+    }
+
     #[must_use]
     pub fn folder(&self) -> FolderPath {
         let tag = self.tags.iter().find(|tag| tag.key == FOLDER_TAG);

@@ -25,7 +25,11 @@ use vsd_core_state::{
 };
 use vsd_library::{
     seen_by::seen_by,
-    videos::{change::Change, find::find_own_video, related::path_of},
+    videos::{
+        change::Change,
+        find::{VideoRef, find_own_video},
+        related::path_of,
+    },
 };
 
 use crate::{
@@ -54,12 +58,12 @@ impl AccessService {
     /// Lists the links that play a private video, the copies and extras of any video that more people see, and the uncut
     /// copies of a trimmed one. For a video in the trash, lists the videos of its file that others can still watch.
     #[boxed]
-    pub async fn list_exposures(
+    pub async fn list_exposures<'a>(
         &self,
-        caller: &Caller,
-        name: &str,
+        caller: &'a Caller,
+        video: VideoRef<'a>,
     ) -> Result<v1::Exposures, Failure> {
-        let (_, exposures) = self.find_exposures(caller, name).await?;
+        let (_, exposures) = self.find_exposures(caller, video).await?;
         Ok(v1::Exposures { items: exposures.into_iter().map(Exposure::into_wire).collect() })
     }
 
@@ -70,7 +74,8 @@ impl AccessService {
         call: &Call,
         request: v1::ExposuresRequest,
     ) -> Result<v1::Exposures, Failure> {
-        let (video, mut exposures) = self.find_exposures(&call.caller, &request.video).await?;
+        let (video, mut exposures) =
+            self.find_exposures(&call.caller, VideoRef::Name(&request.video)).await?;
         exposures.retain(|exposure| request.ids.contains(&exposure.id));
         call.audit(format!(
             "{video} {}",
@@ -111,15 +116,15 @@ impl AccessService {
                 }
             }
         }
-        self.list_exposures(&call.caller, &video.to_string()).await
+        self.list_exposures(&call.caller, video.into()).await
     }
 
     async fn find_exposures(
         &self,
         caller: &Caller,
-        name: &str,
+        video: VideoRef<'_>,
     ) -> Result<(VideoId, Vec<Exposure>), Failure> {
-        let video = find_own_video(&self.meta.read().await?.view(), caller, name)?;
+        let video = find_own_video(&self.meta.read().await?.view(), caller, video)?;
 
         // This reads all receipts, so it must not hold the lock of the catalog.
         let earlier_files = match video.facts.replaced_ms {

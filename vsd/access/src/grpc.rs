@@ -145,7 +145,7 @@ impl Access for AccessService {
 
     async fn list_exposures(&self, request: Request<v1::ExposuresRequest>) -> Reply<v1::Exposures> {
         let (call, request) = split(request)?;
-        reply(Self::list_exposures(self, &call.caller, &request.video).await)
+        reply(Self::list_exposures(self, &call.caller, request.video.as_str().into()).await)
     }
 
     async fn close_exposures(

@@ -76,13 +76,13 @@ impl AccessService {
     pub async fn edit_film(
         &self,
         call: &Call,
-        name: &str,
+        id: VideoId,
         edit: Edit,
         viewers: Option<NewViewers>,
         with_related: bool,
     ) -> Result<(), Failure> {
         // A move or a new title can part a film from its copies, so they are listed first.
-        let film = find_own_video(&self.meta.read().await?.view(), &call.caller, name)?;
+        let film = find_own_video(&self.meta.read().await?.view(), &call.caller, id)?;
         let sets_viewers = viewers.is_some();
         let relatives = self
             .relatives_if(
@@ -92,6 +92,7 @@ impl AccessService {
             )
             .await?;
 
+        let name = &id.to_string();
         match viewers {
             Some(viewers) => self.edit_video_and_viewers(call, name, edit, viewers).await?,
             None => {
@@ -106,13 +107,13 @@ impl AccessService {
     pub async fn would_widen(
         &self,
         caller: &Caller,
-        name: &str,
+        id: VideoId,
         edit: &Edit,
         viewers: Option<&NewViewers>,
     ) -> Result<bool, Failure> {
         let state = self.meta.read().await?;
         let view = state.view();
-        let video = find_own_video(&view, caller, name)?;
+        let video = find_own_video(&view, caller, id)?;
         let audiences = Audiences::new(&view, wall_ms())?;
 
         let mut access = video.access.clone();

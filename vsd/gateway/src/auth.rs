@@ -81,7 +81,7 @@ pub(crate) fn routes() -> Vec<Route<Arc<Gateway>>> {
 }
 
 async fn login(State(gateway): Shared, call: Call, JsonBody(login): JsonBody<Login>) -> Reply {
-    let meta = &gateway.node.meta;
+    let meta = gateway.meta();
     let account =
         gateway.access.logins.passwords.verify(meta, &call, &login.name, login.password).await?;
     Ok(hand_out(&gateway.access.open_app_session(&account).await?))
@@ -101,7 +101,7 @@ async fn register(
     call: Call,
     JsonBody(RegisterRequest { name, invitation, password }): JsonBody<RegisterRequest>,
 ) -> Reply {
-    let meta = &gateway.node.meta;
+    let meta = gateway.meta();
     let registrations = &gateway.access.logins.registrations;
 
     let account = match (name, invitation) {
@@ -119,7 +119,7 @@ async fn register(
 }
 
 async fn keys(State(gateway): Shared) -> Reply {
-    Ok(json(&ClusterKey::of(&gateway.node.meta)?.published()))
+    Ok(json(&ClusterKey::of(gateway.meta())?.published()))
 }
 
 fn hand_out(tokens: &SessionTokens) -> Response {

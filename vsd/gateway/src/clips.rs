@@ -54,7 +54,7 @@ pub(crate) async fn make(
     let upload = Uuid::new_v4().to_string();
     let request =
         v1::MakeClipRequest { video, from_ms, to_ms, title, replace, upload, if_revision, dry_run };
-    Ok(json(&ClipRow::new(&gateway.node.clipper.clone().make_clip(&call, request).await?)))
+    Ok(json(&ClipRow::new(&gateway.clipper().clone().make_clip(&call, request).await?)))
 }
 
 pub(crate) async fn replace(
@@ -65,5 +65,5 @@ pub(crate) async fn replace(
     JsonBody(NewContent { source, dry_run }): JsonBody<NewContent>,
 ) -> Reply {
     let request = v1::ReplaceContentRequest { video, source, dry_run };
-    Ok(json(&ReplacementRow::new(&gateway.node.clipper.replace_content(&call, request).await?)))
+    Ok(json(&ReplacementRow::new(&gateway.clipper().replace_content(&call, request).await?)))
 }

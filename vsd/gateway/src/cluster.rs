@@ -41,13 +41,13 @@ pub(crate) struct Paging {
 }
 
 pub(crate) async fn nodes(State(gateway): Shared) -> Reply {
-    let meta = &gateway.node.meta;
+    let meta = gateway.meta();
     let nodes = meta.node_infos(&meta.freshest().await.view())?;
     Ok(json(&Page::of_nodes(&nodes)))
 }
 
 pub(crate) async fn consensus(State(gateway): Shared) -> Reply {
-    Ok(json(&ClusterRow::new(&gateway.node.meta.cluster_state())))
+    Ok(json(&ClusterRow::new(&gateway.meta().cluster_state())))
 }
 
 pub(crate) async fn redundancy(
@@ -88,13 +88,13 @@ pub(crate) async fn jobs(
     Params(Paging { limit, page_token }): Params<Paging>,
 ) -> Reply {
     let request = v1::ListJobsRequest { limit, page_token, consistency: call.consistency.into() };
-    let page = gateway.node.admin.jobs(request).await?;
+    let page = gateway.admin().jobs(request).await?;
     Ok(json(&Page::new(page.items.iter().map(JobRow::new), &page.next_page_token)))
 }
 
 pub(crate) async fn health(State(gateway): Shared, call: Call) -> Reply {
-    let has_quorum = gateway.node.meta.read().await.is_ok();
-    let Survey { status, problems, .. } = gateway.node.admin.survey(&call.caller).await?;
+    let has_quorum = gateway.meta().read().await.is_ok();
+    let Survey { status, problems, .. } = gateway.admin().survey(&call.caller).await?;
     let is_degraded = problems.iter().any(|problem| problem.severity == Severity::Failure);
     let (code, health) = match (has_quorum, is_degraded) {
         (false, _) => (StatusCode::SERVICE_UNAVAILABLE, HealthStatus::NoQuorum),
@@ -102,7 +102,7 @@ pub(crate) async fn health(State(gateway): Shared, call: Call) -> Reply {
         (true, false) => (StatusCode::OK, HealthStatus::Ok),
     };
 
-    let (state, catalog) = gateway.node.meta.catalog().await.map_err(Failure::from)?;
+    let (state, catalog) = gateway.meta().catalog().await.map_err(Failure::from)?;
     let visibility = Visibility::new(&state.view(), &call.caller).map_err(Failure::from)?;
     let totals = Totals {
         videos: status.videos_by_status.into_iter().collect(),
@@ -124,7 +124,7 @@ pub(crate) async fn health(State(gateway): Shared, call: Call) -> Reply {
 
 pub(crate) async fn stats(State(gateway): Shared) -> Reply {
     // The scope `metrics` allows the totals of all videos, as at `/metrics`.
-    let Survey { mut status, .. } = gateway.node.admin.survey(&Caller::AuthDisabled).await?;
+    let Survey { mut status, .. } = gateway.admin().survey(&Caller::AuthDisabled).await?;
     status.videos_by_status.remove(VideoStatus::Trashed.name());
     status.nodes.retain(|node| !node.is_removed());
 
@@ -148,13 +148,13 @@ impl Gateway {
             limit: PAGE_ITEMS_MAX,
             ..Default::default()
         };
-        let page = timeout(LEADER_TIMEOUT, self.node.admin.jobs(request)).await.ok()?.ok()?;
+        let page = timeout(LEADER_TIMEOUT, self.admin().jobs(request)).await.ok()?.ok()?;
         Some(page.items.into_iter().filter(|job| job.ended_at_ms.is_none()).collect())
     }
 
     /// What repair does. None if the leader does not answer in time.
     pub async fn repair(&self) -> Option<v1::RepairStatusResponse> {
-        let asking = self.node.admin.repair.repair_status(v1::RepairStatusRequest::default());
+        let asking = self.admin().repair.repair_status(v1::RepairStatusRequest::default());
         timeout(LEADER_TIMEOUT, Box::pin(asking)).await.ok()?.ok()
     }
 }

@@ -50,8 +50,7 @@ pub(crate) async fn change(
     };
 
     let changed = gateway
-        .node
-        .clipper
+        .clipper()
         .change_dates(&call, v1::ChangeDatesRequest { videos: body.videos, change, dry_run: false })
         .await?;
     Ok(json(&Page::new(changed.items.iter().map(ChangedDateRow::new), "")))

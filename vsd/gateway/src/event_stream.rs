@@ -67,11 +67,10 @@ pub(crate) async fn follow(
         gateway.follower_slots.clone().try_acquire_owned().map_err(|_| {
             Failure::new(ErrorCode::Busy, "too many event subscribers on this node")
         })?;
-    let node = &gateway.node;
-    let follower = node.events.follow(&call.caller, resumed.or(params.since), types).await?;
+    let follower = gateway.events().follow(&call.caller, resumed.or(params.since), types).await?;
 
-    let applied = node.meta.watch_applied();
-    let mut shutdown = node.shutdown.clone();
+    let applied = gateway.meta().watch_applied();
+    let mut shutdown = gateway.shutdown();
     let (client, events) = mpsc::channel(1);
     tokio::spawn(async move {
         tokio::select! {

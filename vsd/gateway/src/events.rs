@@ -45,7 +45,7 @@ async fn send_changes(
     caller: &Caller,
     client: mpsc::Sender<Result<Event, Infallible>>,
 ) {
-    let mut shutdown = gateway.node.shutdown.clone();
+    let mut shutdown = gateway.shutdown();
     let mut last_sent = HashMap::new();
 
     while !client.is_closed() {
@@ -72,7 +72,7 @@ async fn current_parts(gateway: &Gateway, caller: &Caller) -> [(&'static str, Op
         gateway.library().list(caller, &query, Consistency::Stale).await
     };
     let (jobs, repair, videos) = tokio::join!(gateway.open_jobs(), gateway.repair(), newest_videos);
-    let cluster = gateway.node.meta.cluster_state();
+    let cluster = gateway.meta().cluster_state();
 
     [
         ("cluster", to_json(ClusterRow::new(&cluster))),

@@ -112,8 +112,7 @@ pub(crate) async fn upload(
     let file = form.next_file().await?.ok_or_else(|| invalid_form("it has no file"))?;
     form.fields.insert("filename".to_owned(), file.file_name().unwrap_or_default().to_owned());
 
-    let mut upload =
-        gateway.node.uploader.begin_handle(&call, begin_request(&form.fields)?).await?;
+    let mut upload = gateway.uploader().begin_handle(&call, begin_request(&form.fields)?).await?;
     if let Err(problem) = receive(&mut upload, form, file).await {
         // Nobody can resume a form. If the abort fails too, the upload expires.
         let _ = upload.abort().await;

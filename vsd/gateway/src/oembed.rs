@@ -89,7 +89,7 @@ pub(crate) async fn describe(
             (playlist.name, urls::embedded_playlist(&visitor, &playlist.id))
         }
         EmbedTarget::Channel(id) => {
-            let channel = gateway.node.live.channel(&visitor, &id.to_string()).await?;
+            let channel = gateway.live().channel(&visitor, &id.to_string()).await?;
             (channel.name, urls::embedded_channel(&visitor, &channel.id))
         }
     };
@@ -127,7 +127,7 @@ async fn visitor_of<'a>(
 
     let (secret, below_link) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
     visitor.caller =
-        Credential::link(secret)?.caller_in(&gateway.node.meta.freshest().await.view())?;
+        Credential::link(secret)?.caller_in(&gateway.meta().freshest().await.view())?;
     visitor.link = Some(format!("/s/{secret}"));
     if !urls::may_be_embedded(&visitor) {
         return Err(nothing_to_embed());

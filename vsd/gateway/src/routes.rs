@@ -474,7 +474,7 @@ pub fn refusals(gateway: Arc<Gateway>) -> Router {
 }
 
 fn with_guard(router: Router<Arc<Gateway>>, gateway: Arc<Gateway>) -> Router {
-    let cluster = gateway.node.meta.watch_cluster_state();
+    let cluster = gateway.meta().watch_cluster_state();
     let names = AllowedNames::new(&gateway.operations.config, cluster);
     router
         .layer(from_fn(problems_as_pages))

@@ -76,7 +76,7 @@ pub(crate) async fn find(
         consistency: call.consistency.into(),
         ..Default::default()
     };
-    let found = gateway.node.search.find(&call.caller, request).await?;
+    let found = gateway.search().find(&call.caller, request).await?;
     let next = found.next_offset(offset).map(PageToken::at_offset);
     Ok(json(&Matches::new(found.videos(), next, &found.notice)))
 }

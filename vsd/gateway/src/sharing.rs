@@ -185,9 +185,9 @@ pub(crate) async fn set_viewers(
     InPath(name): InPath,
     JsonBody(VideoViewers { viewers, anyway, with_related }): JsonBody<VideoViewers>,
 ) -> Reply {
-    let video = gateway.library().find(&call.caller, &name).await?.id.to_string();
+    let video = gateway.library().find(&call.caller, &name).await?.id;
     let request = v1::SetViewersRequest {
-        video: video.clone(),
+        video: video.to_string(),
         private: viewers.is_some(),
         viewers: viewers.unwrap_or_default(),
         dry_run: true,
@@ -208,7 +208,7 @@ pub(crate) async fn set_viewers(
     gateway.access.set_viewers(&call, v1::SetViewersRequest { dry_run: false, ..request }).await?;
 
     // An editor may have shut itself out.
-    let audience = gateway.library().audience(&call.caller, &video).ok().flatten();
+    let audience = gateway.library().audience(&call.caller, video).ok().flatten();
     Ok(json(&audience.as_ref().map(AudienceRow::new)))
 }
 
@@ -217,7 +217,7 @@ pub(crate) async fn list_exposures(
     call: Call,
     InPath(name): InPath,
 ) -> Reply {
-    let exposures = gateway.access.list_exposures(&call.caller, &name).await?;
+    let exposures = gateway.access.list_exposures(&call.caller, name.as_str().into()).await?;
     Ok(json(&Page::new(exposures.items.iter().map(ExposureRow::new), "")))
 }
 

@@ -146,7 +146,7 @@ pub(crate) async fn finish_upload(
     body: Body,
 ) -> Reply {
     let form = SidecarForm::read(&headers, body).await?;
-    let mut upload = gateway.node.uploader.open_handle(&call, &id).await?;
+    let mut upload = gateway.uploader().open_handle(&call, &id).await?;
 
     let v1::Session { durable_offset, size, .. } = upload.session;
     if durable_offset + form.rest.len() as u64 != size {

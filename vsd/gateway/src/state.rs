@@ -18,26 +18,33 @@ use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use jiff::tz::TimeZone;
 use moka::{future::Cache, policy::EvictionPolicy};
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, watch};
 use vs_core::{
     error::Failure,
     hash::Hash,
-    id::{AssetId, Version, VideoId},
+    id::{AssetId, NodeId, Version, VideoId},
 };
 use vs_wire::v1;
 use vsd_access::service::AccessService;
-use vsd_admin::{node::Node, operations::OperationsService};
+use vsd_admin::{node::Node, operations::OperationsService, service::AdminService};
 use vsd_base::{boxed, call::Call, config::Config, metrics::Metrics};
 use vsd_core_state::{access::caller::Caller, meta::table::VideoRecord};
+use vsd_events::service::EventService;
 use vsd_library::{
     Library,
+    clip::service::Clipper,
+    thumbnails::service::Thumbnails,
+    upload::sessions::Uploader,
     videos::{
+        find::VideoRef,
         lookup::{LibraryState, PlayableVideo},
         media::{ByteStream, Media},
         reader::OPEN_VIDEO_TTL,
     },
 };
-use vsd_meta::service::memo::Memo;
+use vsd_live::service::LiveService;
+use vsd_meta::{Meta, service::memo::Memo};
+use vsd_search::service::SearchService;
 
 use crate::served_bytes::ServedBytes;
 
@@ -77,7 +84,7 @@ pub(crate) type Shared = State<Arc<Gateway>>;
 /// The services that the routes call, and the caches and limits of this gateway.
 #[derive(Debug)]
 pub struct Gateway {
-    pub node: Node,
+    node: Node,
     pub access: AccessService,
     pub(crate) operations: OperationsService,
 
@@ -142,6 +149,47 @@ impl Gateway {
         &self.node.library
     }
 
+    pub fn meta(&self) -> &Meta {
+        &self.node.meta
+    }
+
+    pub(crate) fn admin(&self) -> &AdminService {
+        &self.node.admin
+    }
+
+    pub(crate) fn clipper(&self) -> &Arc<Clipper> {
+        &self.node.clipper
+    }
+
+    pub(crate) fn events(&self) -> &EventService {
+        &self.node.events
+    }
+
+    pub(crate) fn live(&self) -> &Arc<LiveService> {
+        &self.node.live
+    }
+
+    pub fn search(&self) -> &Arc<SearchService> {
+        &self.node.search
+    }
+
+    pub fn thumbnails(&self) -> &Arc<Thumbnails> {
+        &self.node.thumbnails
+    }
+
+    pub(crate) fn uploader(&self) -> &Uploader {
+        &self.node.uploader
+    }
+
+    pub(crate) fn node_id(&self) -> NodeId {
+        self.node.id
+    }
+
+    /// Returns a receiver that becomes true once the daemon stops.
+    pub(crate) fn shutdown(&self) -> watch::Receiver<bool> {
+        self.node.shutdown.clone()
+    }
+
     /// The zone in which pages show times, and in which a time without an offset is read.
     pub(crate) fn time_zone(&self) -> TimeZone {
         self.operations.config.node.time_zone().unwrap_or(TimeZone::UTC)
@@ -187,7 +235,7 @@ impl Gateway {
     /// that, or its title. It asks the leader whether this node is up to date, and goes by this
     /// node's state if there is no quorum.
     pub async fn open(&self, caller: &Caller, name: &str) -> Result<Arc<Media>, Failure> {
-        self.open_in(self.library().freshest().await, caller, name).await
+        self.open_in(self.library().freshest().await, caller, name.into()).await
     }
 
     /// Opens a video by this node's state, for a player that asks for piece after piece.
@@ -222,9 +270,9 @@ impl Gateway {
         &self,
         state: LibraryState,
         caller: &Caller,
-        name: &str,
+        video: VideoRef<'_>,
     ) -> Result<Arc<Media>, Failure> {
-        self.open_found(state.find_playable(caller, name)?).await
+        self.open_found(state.find_playable(caller, video)?).await
     }
 
     /// Opens a video that was already looked up. All callers share the cache, so this takes only a

@@ -290,7 +290,7 @@ impl TrackRequest<'_> {
             (TrackFile::Storyboard, Some(stream)) => typed(VTT, storyboard(stream)),
             (TrackFile::Strip(number), Some(stream)) => {
                 let recipe = strip(stream, number as usize).ok_or_else(|| self.no_file())?;
-                let pictures = &self.gateway.node.thumbnails.pictures;
+                let pictures = &self.gateway.thumbnails().pictures;
                 typed("image/jpeg", pictures.strip(media, track, number.to_string(), recipe).await?)
             }
         }))

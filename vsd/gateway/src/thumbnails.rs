@@ -65,9 +65,10 @@ pub(crate) async fn poster(
 
     let read = async {
         if source.kind != TrackKind::Poster {
-            return gateway.node.thumbnails.get(&found).await;
+            return gateway.thumbnails().get(&found).await;
         }
-        let media = gateway.open_in(gateway.library().local(), &call.caller, &name).await?;
+        let media =
+            gateway.open_in(gateway.library().local(), &call.caller, name.as_str().into()).await?;
         media.read_whole(source).await
     };
     send_unless_cached(&headers, source, image_type(source), Box::pin(read)).await
@@ -95,8 +96,8 @@ async fn jpeg_of(
     role: Option<PictureRole>,
 ) -> Result<Bytes, Failure> {
     match role {
-        Some(role) => gateway.node.thumbnails.picture(found, role).await,
-        None => gateway.node.thumbnails.get(found).await,
+        Some(role) => gateway.thumbnails().picture(found, role).await,
+        None => gateway.thumbnails().get(found).await,
     }
 }
 
@@ -138,5 +139,5 @@ pub(crate) async fn terminal_poster(
     let found = gateway.library().freshest().await.find_playable(&call.caller, &name)?;
     let jpeg = jpeg_of(&gateway, &found, size.picture).await?;
     let width = size.picture.is_none().then_some(width);
-    Ok(typed(PPM, gateway.node.thumbnails.pictures.for_terminal(jpeg, width).await?))
+    Ok(typed(PPM, gateway.thumbnails().pictures.for_terminal(jpeg, width).await?))
 }

@@ -103,7 +103,7 @@ pub(crate) async fn create(State(gateway): Shared, call: Call, headers: HeaderMa
     let described = begin_request(&parse_metadata(metadata)?)?;
     let request = v1::BeginRequest { size, tus_metadata: metadata.to_owned(), ..described };
 
-    let upload = gateway.node.uploader.begin_handle(&call, request).await?;
+    let upload = gateway.uploader().begin_handle(&call, request).await?;
     Ok((StatusCode::CREATED, [(header::LOCATION, url_of(&upload.session))]).into_response())
 }
 
@@ -121,7 +121,7 @@ fn parse_metadata(metadata: &str) -> Result<HashMap<String, String>, Failure> {
 }
 
 pub(crate) async fn offset(State(gateway): Shared, call: Call, InPath(id): InPath) -> Reply {
-    let mut upload = gateway.node.uploader.open_handle(&call, &id).await?;
+    let mut upload = gateway.uploader().open_handle(&call, &id).await?;
     let offset = settled_offset(&mut upload).await?;
 
     let sizes = [(OFFSET.name, offset), (LENGTH.name, upload.session.size)];
@@ -141,7 +141,7 @@ pub(crate) async fn append(
         return Err(Problem(StatusCode::UNSUPPORTED_MEDIA_TYPE, failure));
     }
 
-    let mut upload = gateway.node.uploader.open_handle(&call, &id).await?;
+    let mut upload = gateway.uploader().open_handle(&call, &id).await?;
     let offset = settled_offset(&mut upload).await?;
     let claimed = number(&headers, OFFSET.name)?;
     if offset != claimed {
@@ -162,7 +162,7 @@ pub(crate) async fn append(
 }
 
 pub(crate) async fn terminate(State(gateway): Shared, call: Call, InPath(id): InPath) -> Reply {
-    gateway.node.uploader.open_handle(&call, &id).await?.abort().await?;
+    gateway.uploader().open_handle(&call, &id).await?.abort().await?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 

@@ -80,6 +80,6 @@ pub(crate) fn url_of(session: &v1::Session) -> String {
 }
 
 pub(crate) async fn get(State(gateway): Shared, call: Call, InPath(id): InPath) -> Reply {
-    let session = gateway.node.uploader.describe_upload_or_its_video(&call, &id).await?;
+    let session = gateway.uploader().describe_upload_or_its_video(&call, &id).await?;
     Ok(json(&SessionRow::new(&session)))
 }

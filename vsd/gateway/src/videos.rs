@@ -271,7 +271,7 @@ async fn read_views(
     name: &str,
 ) -> Result<(VideoId, Views), Failure> {
     let video = gateway.library().find_with(&call.caller, name, call.consistency).await?;
-    let history = gateway.library().view_history(&call.caller, &video.id.to_string())?;
+    let history = gateway.library().view_history(&call.caller, video.id)?;
 
     let views = Views {
         id: video.id.to_string(),

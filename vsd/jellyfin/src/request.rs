@@ -40,7 +40,7 @@ impl AppRequest {
     }
 
     pub(crate) fn meta(&self) -> &Meta {
-        &self.gateway().node.meta
+        self.gateway().meta()
     }
 
     pub(crate) fn caller(&self) -> &Caller {

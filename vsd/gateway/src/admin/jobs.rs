@@ -36,7 +36,7 @@ pub(super) enum Action {
 
 pub(super) async fn get(State(gateway): Shared, call: Call, InPath(id): InPath) -> Reply {
     let request = v1::GetJobRequest { job: parse_id(&id)?, consistency: call.consistency.into() };
-    let job = gateway.node.admin.job(&call.caller, request).await?;
+    let job = gateway.admin().job(&call.caller, request).await?;
     Ok(json(&JobDetail { job: JobRow::new(&job), waiting: job.waiting }))
 }
 
@@ -54,7 +54,7 @@ pub(super) async fn control(
     };
     let request =
         v1::ControlJobRequest { job: parse_id(&id)?, action: action.into(), dry_run: false };
-    Ok(json(&JobRow::new(&gateway.node.admin.job_control(&call, request).await?)))
+    Ok(json(&JobRow::new(&gateway.admin().job_control(&call, request).await?)))
 }
 
 fn parse_id(id: &str) -> Result<u64, Failure> {

@@ -109,7 +109,7 @@ pub(super) async fn invite(
 ) -> Reply {
     let lifetime_s = asked.lifetime_s.map_or(DEFAULT_TOKEN_LIFETIME_S, NonZeroU32::get);
     let grant = v1::JoinGrant { reusable: asked.reusable };
-    let meta = &gateway.node.meta;
+    let meta = gateway.meta();
     let (token, info) = tokens::create_for_node(
         meta,
         gateway.library(),
@@ -148,7 +148,7 @@ pub(super) async fn undrain(
 }
 
 async fn set_draining(gateway: &Gateway, call: &Call, request: v1::DrainNodeRequest) -> Reply {
-    let done = gateway.node.admin.node_drain(call, request).await?;
+    let done = gateway.admin().node_drain(call, request).await?;
     Ok(json(&ChangedNode::new(done.node, done.changed, done.job, done.warnings)))
 }
 
@@ -159,7 +159,7 @@ pub(super) async fn remove(
     Params(RemoveParams { lost, accept_loss, dry_run }): Params<RemoveParams>,
 ) -> Reply {
     let request = v1::RemoveNodeRequest { node: parse_id(&id)?, lost, accept_loss, dry_run };
-    let done = gateway.node.admin.node_rm(&call, request).await?;
+    let done = gateway.admin().node_rm(&call, request).await?;
 
     Ok(json(&RemovedNode {
         node: ChangedNode::new(done.node, done.changed, done.job, done.warnings),

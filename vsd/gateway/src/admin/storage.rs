@@ -102,7 +102,7 @@ pub(super) async fn segments(
 }
 
 pub(super) async fn policy(State(gateway): Shared, call: Call) -> Reply {
-    let settings = gateway.node.admin.redundancy_policy(call.consistency).await?;
+    let settings = gateway.admin().redundancy_policy(call.consistency).await?;
     Ok(json(&Page::new(settings.iter().map(SettingRow::new), "")))
 }
 
@@ -114,7 +114,7 @@ pub(super) async fn set_policy(
     JsonBody(NewValue { value }): JsonBody<NewValue>,
 ) -> Reply {
     Ok(json(&SettingRow::new(
-        &gateway.node.admin.change_redundancy_policy(&call, name, Some(value)).await?,
+        &gateway.admin().change_redundancy_policy(&call, name, Some(value)).await?,
     )))
 }
 
@@ -124,7 +124,5 @@ pub(super) async fn reset_policy(
     _: NoParams,
     InPath(name): InPath,
 ) -> Reply {
-    Ok(json(&SettingRow::new(
-        &gateway.node.admin.change_redundancy_policy(&call, name, None).await?,
-    )))
+    Ok(json(&SettingRow::new(&gateway.admin().change_redundancy_policy(&call, name, None).await?)))
 }

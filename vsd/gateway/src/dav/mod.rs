@@ -68,7 +68,7 @@ pub(crate) async fn answer(
     body: Body,
 ) -> Reply {
     // Without class 2, Finder mounts the library read-only.
-    let may_write = Inbox::of(&gateway.node.uploader, &call).is_ok();
+    let may_write = Inbox::of(gateway.uploader(), &call).is_ok();
     let classes = if may_write { "1, 2" } else { "1" };
     let allowed = [("allow", METHODS), ("dav", classes), ("ms-author-via", "DAV")];
     if method == Method::OPTIONS {
@@ -147,7 +147,7 @@ async fn list(tree: &Tree<'_>, resource: Resource, headers: &HeaderMap) -> Reply
         Some(_) => return Ok(xml::response(StatusCode::FORBIDDEN, NO_INFINITE_DEPTH)),
     };
 
-    let mut answer = MultiStatus::new(tree.gateway.node.admin.started_ms, tree.inbox.is_ok());
+    let mut answer = MultiStatus::new(tree.gateway.admin().started_ms, tree.inbox.is_ok());
     match resource {
         Resource::File(folder, file) => answer.add_file(&folder, &file.name, (&file).into()),
         Resource::Folder { asked: path, stored } => {
@@ -187,7 +187,7 @@ async fn download(
 ) -> Reply {
     call.caller.require(Need::Scope(Scope::Read))?;
     let state = gateway.library().local();
-    let media = gateway.open_in(state, &call.caller, &file.video.to_string()).await?;
+    let media = gateway.open_in(state, &call.caller, file.video.into()).await?;
     let recording = media.recording().map(|recording| recording.as_original());
     let track = media
         .tracks

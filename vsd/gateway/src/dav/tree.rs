@@ -36,14 +36,14 @@ pub(super) struct Tree<'a> {
 
 impl<'a> Tree<'a> {
     pub(super) async fn open(gateway: &'a Gateway, call: &'a Call) -> Result<Self, Failure> {
-        let inbox = Inbox::of(&gateway.node.uploader, call);
+        let inbox = Inbox::of(gateway.uploader(), call);
         if call.caller.has(Scope::Read) {
             gateway.library().freshest().await;
             return Ok(Self { gateway, call, inbox });
         }
 
         // An app may delete from the phone what a list leaves out, so a phone gets no stale list and no empty one.
-        gateway.node.meta.read().await?;
+        gateway.meta().read().await?;
         Ok(Self { gateway, call, inbox: Ok(inbox?) })
     }
 

@@ -88,7 +88,7 @@ impl Gateway {
             key_sha256,
             dry_run: false,
         };
-        Ok((self.node.live.add_channel(call, request).await?, key))
+        Ok((self.live().add_channel(call, request).await?, key))
     }
 
     /// Applies an action to a channel. `edit` counts only for [`ChannelAction::Set`], and the key that it
@@ -113,17 +113,17 @@ impl Gateway {
             chat: mode_named(chat)?,
             owner,
         };
-        Ok((self.node.live.control_channel(call, request).await?, key))
+        Ok((self.live().control_channel(call, request).await?, key))
     }
 }
 
 pub(super) async fn list(State(gateway): Shared, call: Call) -> Reply {
-    let channels = gateway.node.live.list_channels(&call).await?;
+    let channels = gateway.live().list_channels(&call).await?;
     Ok(json(&Page::new(channels.iter().map(ChannelRow::new), "")))
 }
 
 pub(super) async fn get(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
-    Ok(json(&ChannelRow::new(&gateway.node.live.channel(&call, &name).await?)))
+    Ok(json(&ChannelRow::new(&gateway.live().channel(&call, &name).await?)))
 }
 
 pub(super) async fn add(
@@ -188,7 +188,7 @@ pub(super) async fn hls(
     InPath(name): InPath,
     RawQuery(query): RawQuery,
 ) -> Reply {
-    let channel = gateway.node.live.channel(&call, &name).await?;
+    let channel = gateway.live().channel(&call, &name).await?;
     let Some(stream) = channel.current.filter(|stream| stream.state() == StreamState::Live) else {
         let failure = Failure::new(ErrorCode::NotFound, "nothing is live on this channel");
         return Err(failure.hint("try again when the next stream starts").into());

@@ -110,7 +110,7 @@ pub(crate) async fn multivariant(
     watching: LiveParams,
 ) -> Reply {
     let quality = watching.quality()?;
-    let edge = gateway.node.live.edge(&call.caller, name, quality, None).await?;
+    let edge = gateway.live().edge(&call.caller, name, quality, None).await?;
     let mut media_url =
         format!("live/{}/{}?viewer={}", quality.name(), LiveFile::Playlist, watching.viewer());
     if watching.parts == Some(false) {
@@ -126,7 +126,7 @@ pub(super) async fn file(
     Params(reload): Params<Reload>,
 ) -> Reply {
     let file = LiveFile::parse(&file).ok_or_else(|| not_found("such file"))?;
-    let edge = gateway.node.live.edge(&call.caller, &name, quality, reload.viewer).await?;
+    let edge = gateway.live().edge(&call.caller, &name, quality, reload.viewer).await?;
 
     Ok(match file {
         LiveFile::Playlist => typed(HLS, edge.playlist(reload.awaited()?, reload.form()).await?),
@@ -147,7 +147,7 @@ async fn from_recording(
     name: &str,
     segment: RecordedSegment,
 ) -> Reply {
-    let media = gateway.open_in(gateway.library().local(), &call.caller, name).await?;
+    let media = gateway.open_in(gateway.library().local(), &call.caller, name.into()).await?;
     let mut length = 0;
     let mut reads = Vec::new();
 
@@ -185,11 +185,7 @@ pub(super) async fn whep(
     Offer(offer): Offer,
 ) -> Reply {
     created(
-        gateway
-            .node
-            .live
-            .watch(&call, &name, watching.quality()?, watching.viewer(), &offer)
-            .await?,
+        gateway.live().watch(&call, &name, watching.quality()?, watching.viewer(), &offer).await?,
     )
 }
 
@@ -198,7 +194,7 @@ pub(super) async fn whip_with_path(
     InPath(key): InPath,
     Offer(offer): Offer,
 ) -> Reply {
-    created(gateway.node.live.publish_with_key(&key, &offer).await?)
+    created(gateway.live().publish_with_key(&key, &offer).await?)
 }
 
 pub(super) async fn whip_with_bearer(
@@ -208,7 +204,7 @@ pub(super) async fn whip_with_bearer(
 ) -> Reply {
     let authorization = header_text(&headers, header::AUTHORIZATION).unwrap_or_default();
     let key = authorization.split_whitespace().nth(1).unwrap_or_default();
-    created(gateway.node.live.publish_with_key(key, &offer).await?)
+    created(gateway.live().publish_with_key(key, &offer).await?)
 }
 
 pub(super) async fn whip_as_owner(
@@ -217,11 +213,11 @@ pub(super) async fn whip_as_owner(
     InPath(name): InPath,
     Offer(offer): Offer,
 ) -> Reply {
-    created(gateway.node.live.publish_own(&call.caller, &name, &offer).await?)
+    created(gateway.live().publish_own(&call.caller, &name, &offer).await?)
 }
 
 pub(super) async fn hang_up(State(gateway): Shared, InPath(id): InPath<Uuid>) -> Reply {
-    if gateway.node.live.hang_up(id) {
+    if gateway.live().hang_up(id) {
         Ok(StatusCode::OK.into_response())
     } else {
         Err(not_found("such connection").into())

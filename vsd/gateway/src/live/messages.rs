@@ -53,7 +53,7 @@ pub(super) async fn read(
     Params(ChatPollParams { after, viewer }): Params<ChatPollParams>,
 ) -> Reply {
     let request = v1::ReadChatRequest { video, after, viewer };
-    Ok(json(&ChatPage::new(&gateway.node.live.read_chat(&call.caller, &request).await?)))
+    Ok(json(&ChatPage::new(&gateway.live().read_chat(&call.caller, &request).await?)))
 }
 
 pub(super) async fn post(
@@ -63,7 +63,7 @@ pub(super) async fn post(
     JsonBody(NewMessage { text, name, position_ms }): JsonBody<NewMessage>,
 ) -> Reply {
     let request = v1::PostMessageRequest { video, text, name, position_ms, dry_run: false };
-    let message = gateway.node.live.post_message(&call, request).await?;
+    let message = gateway.live().post_message(&call, request).await?;
     Ok((StatusCode::CREATED, json(&MessageRow::new(&message))).into_response())
 }
 
@@ -93,5 +93,5 @@ pub(super) async fn change_rules(
 
 async fn moderate(gateway: &Gateway, call: &Call, video: String, action: Action) -> Reply {
     let request = v1::ModerateChatRequest { video, action: Some(action), dry_run: false };
-    Ok(json(&ChatRules::new(&gateway.node.live.moderate(call, request).await?)))
+    Ok(json(&ChatRules::new(&gateway.live().moderate(call, request).await?)))
 }

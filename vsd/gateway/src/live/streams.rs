@@ -94,7 +94,7 @@ impl Gateway {
             key_sha256: key.hash().0.into(),
             dry_run: false,
         };
-        Ok((self.node.live.create(call, request).await?, key))
+        Ok((self.live().create(call, request).await?, key))
     }
 
     /// Applies an action to a stream. The key that it returns counts only for
@@ -110,7 +110,7 @@ impl Gateway {
             key_sha256: key.hash().0.into(),
             ..request_for(video, action)
         };
-        Ok((self.node.live.control(call, request).await?, key))
+        Ok((self.live().control(call, request).await?, key))
     }
 
     /// A start as the wire has it, which is 0 for none.
@@ -133,12 +133,12 @@ pub(super) async fn list(
         WantedState::Live => StreamState::Live,
         WantedState::Ended => StreamState::Ended,
     });
-    let streams = gateway.node.live.list_matching(&call, state, filter.owner.as_deref()).await?;
+    let streams = gateway.live().list_matching(&call, state, filter.owner.as_deref()).await?;
     Ok(json(&Page::new(streams.iter().map(StreamRow::new), "")))
 }
 
 pub(super) async fn get(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
-    Ok(json(&StreamRow::new(&gateway.node.live.get(&call, &name).await?)))
+    Ok(json(&StreamRow::new(&gateway.live().get(&call, &name).await?)))
 }
 
 pub(super) async fn create(
@@ -167,7 +167,7 @@ pub(super) async fn set_times(
         grace_ms,
         ..request_for(name, StreamAction::SetTimes)
     };
-    Ok(json(&StreamRow::new(&gateway.node.live.control(&call, request).await?)))
+    Ok(json(&StreamRow::new(&gateway.live().control(&call, request).await?)))
 }
 
 pub(super) async fn call_break(
@@ -178,7 +178,7 @@ pub(super) async fn call_break(
 ) -> Reply {
     let request =
         v1::ControlStreamRequest { break_ms: length_ms, ..request_for(name, StreamAction::Break) };
-    Ok(json(&StreamRow::new(&gateway.node.live.control(&call, request).await?)))
+    Ok(json(&StreamRow::new(&gateway.live().control(&call, request).await?)))
 }
 
 pub(super) async fn resume(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {

@@ -31,7 +31,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
         tokio::join!(operations.overview(&call), gateway.node_checks(&call), gateway.open_jobs());
     let Overview { safety, mut checks, status, repair } = overview?;
     checks.extend(of_node);
-    let cluster = gateway.node.meta.cluster_state();
+    let cluster = gateway.meta().cluster_state();
 
     let waiting = repair.iter().flat_map(|repair| &repair.waiting);
     let content = html! {

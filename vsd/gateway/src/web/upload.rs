@@ -38,11 +38,11 @@ pub(crate) async fn page(
     Params(params): Params<UploadPageParams>,
 ) -> Reply {
     if let Some(id) = params.id {
-        return progress(&call, gateway.node.uploader.describe_upload(&call, &id).await?);
+        return progress(&call, gateway.uploader().describe_upload(&call, &id).await?);
     }
 
     let folder = folder_field(&gateway, &call, "folder", &params.folder).await?;
-    let machines = nodes_by_machine(&gateway.node.meta.cluster_state().nodes).len();
+    let machines = nodes_by_machine(&gateway.meta().cluster_state().nodes).len();
     let content = html! {
         @if machines < 2 {
             p.muted {

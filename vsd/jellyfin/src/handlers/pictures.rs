@@ -72,7 +72,7 @@ pub(crate) async fn get(request: AppRequest) -> Reply {
         None => source_for(&found, role)?,
     };
 
-    let read = request.gateway().node.thumbnails.picture_of(&found, source, role);
+    let read = request.gateway().thumbnails().picture_of(&found, source, role);
     let picture = send_unless_cached(&request.head.headers, source, "image/jpeg", read).await?;
     Ok(([(header::CACHE_CONTROL, "no-cache")], picture).into_response())
 }

@@ -219,7 +219,7 @@ impl AppRequest {
             consistency: v1::Consistency::Stale.into(),
             ..Default::default()
         };
-        let found = self.gateway().node.search.find(self.caller(), request).await?;
+        let found = self.gateway().search().find(self.caller(), request).await?;
         let ids = found.videos().filter_map(|video| video.id.parse().ok());
         Ok(Some(ids.filter(|id| favourites.as_ref().is_none_or(|all| all.contains(id))).collect()))
     }

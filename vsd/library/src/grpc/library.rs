@@ -33,7 +33,7 @@ impl library_server::Library for Adapter {
         request: Request<v1::GetNeighboursRequest>,
     ) -> Reply<v1::Neighbours> {
         let (call, request) = split(request)?;
-        reply(self.library.neighbours(&call.caller, &request.video).await)
+        reply(self.library.neighbours(&call.caller, request.video.as_str().into()).await)
     }
 
     async fn list_playbacks(&self, _: Request<v1::ListPlaybacksRequest>) -> Reply<v1::Playbacks> {

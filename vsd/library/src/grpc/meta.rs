@@ -62,7 +62,7 @@ impl meta_server::Meta for Adapter {
             if request.with_view_history
                 && let Some(video) = detail.video.as_ref()
             {
-                detail.view_history = self.library.view_history(&call.caller, &video.id)?;
+                detail.view_history = self.library.view_history(&call.caller, video.video_id()?)?;
             }
             Ok(detail)
         };

@@ -36,10 +36,10 @@ const PLACEMENTS_MAX: usize = 100;
 impl Library {
     /// Who sees a video, with the reason for each account. `None` if the library has no accounts,
     /// or the caller may not change the video.
-    pub fn audience(&self, caller: &Caller, name: &str) -> Result<Option<v1::Audience>, Failure> {
+    pub fn audience(&self, caller: &Caller, id: VideoId) -> Result<Option<v1::Audience>, Failure> {
         let state = self.meta.local();
         let view = state.view();
-        let video = find_video(&view, caller, name)?;
+        let video = find_video(&view, caller, id)?;
         if !caller.may_change(&video.access) || view.security()?.is_none() {
             return Ok(None);
         }
@@ -68,7 +68,7 @@ impl Library {
         detail: &mut v1::VideoDetail,
     ) -> Result<(), Failure> {
         if let Some(video) = &detail.video {
-            detail.audience = self.audience(caller, &video.id)?;
+            detail.audience = self.audience(caller, video.video_id()?)?;
         }
         Ok(())
     }

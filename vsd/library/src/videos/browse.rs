@@ -28,7 +28,7 @@ use vsd_meta::service::StateRead;
 
 use super::{
     describe::{DescribeContext, viewer_names},
-    find::find_playable,
+    find::{VideoRef, find_playable},
     list::PAGE_BYTES_MAX,
     playlists::OpenedPlaylist,
     service::Library,
@@ -149,12 +149,10 @@ impl Library {
         &self,
         caller: &Caller,
         playlist: &OpenedPlaylist,
-        video: &str,
+        video: VideoId,
     ) -> Result<v1::Neighbours, Failure> {
         let videos = &playlist.videos;
-        let Some(at) =
-            video.parse().ok().and_then(|id| videos.iter().position(|other| *other == id))
-        else {
+        let Some(at) = videos.iter().position(|other| *other == video) else {
             return Ok(v1::Neighbours::default());
         };
 
@@ -171,8 +169,12 @@ impl Library {
 
     /// The episodes around a video, by this node's state.
     #[boxed]
-    pub async fn neighbours(&self, caller: &Caller, name: &str) -> Result<v1::Neighbours, Failure> {
-        let video = find_playable(&self.meta.local().view(), caller, name)?;
+    pub async fn neighbours<'a>(
+        &self,
+        caller: &'a Caller,
+        video: VideoRef<'a>,
+    ) -> Result<v1::Neighbours, Failure> {
+        let video = find_playable(&self.meta.local().view(), caller, video)?;
         let is_special = video.naming().season == Some(0);
         let history = match caller.viewer() {
             Some(viewer) if is_special => block_in_place(|| self.positions.history(viewer))?,
@@ -190,10 +192,10 @@ impl Library {
     pub async fn neighbours_of_clip(
         &self,
         caller: &Caller,
-        name: &str,
+        id: VideoId,
         in_folder: Option<v1::Order>,
     ) -> Result<v1::Neighbours, Failure> {
-        let video = find_playable(&self.meta.local().view(), caller, name)?;
+        let video = find_playable(&self.meta.local().view(), caller, id)?;
         let order = in_folder.map(|order| order_of(order).unwrap_or(Order::Name));
         let find = |listings: Listings<'_>| {
             Ok(Listings { page_viewer: Some(caller), ..listings }

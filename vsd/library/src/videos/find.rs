@@ -1,5 +1,7 @@
 //! Finds the video or the channel that a caller names, if the caller may see or change it.
 
+use std::fmt::{self, Display};
+
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{AssetId, VideoId},
@@ -14,9 +16,62 @@ use vsd_core_state::{
     },
 };
 
-/// The video with this id, prefix of an id, or title, among those that the caller may see.
-pub fn find_video(view: &View<'_>, caller: &Caller, name: &str) -> Result<VideoRecord, Failure> {
-    find_video_among(view, caller, name, None)
+/// How a caller refers to a video.
+#[derive(Clone, Copy, Debug)]
+pub enum VideoRef<'a> {
+    /// The id of a video that was found already. It never matches a title.
+    Id(VideoId),
+    /// What a user has typed: an id, a prefix of an id, or a title.
+    Name(&'a str),
+}
+
+impl From<VideoId> for VideoRef<'_> {
+    fn from(id: VideoId) -> Self {
+        Self::Id(id)
+    }
+}
+
+impl<'a> From<&'a str> for VideoRef<'a> {
+    fn from(name: &'a str) -> Self {
+        Self::Name(name)
+    }
+}
+
+impl<'a> From<&'a String> for VideoRef<'a> {
+    fn from(name: &'a String) -> Self {
+        Self::Name(name)
+    }
+}
+
+impl Display for VideoRef<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Id(id) => id.fmt(f),
+            Self::Name(name) => name.fmt(f),
+        }
+    }
+}
+
+/// Finds a video among those that the caller may see.
+pub fn find_video<'a>(
+    view: &View<'_>,
+    caller: &Caller,
+    video: impl Into<VideoRef<'a>>,
+) -> Result<VideoRecord, Failure> {
+    match video.into() {
+        VideoRef::Id(id) => find_by_id(view, caller, id),
+        VideoRef::Name(name) => find_video_among(view, caller, name, None),
+    }
+}
+
+fn find_by_id(view: &View<'_>, caller: &Caller, id: VideoId) -> Result<VideoRecord, Failure> {
+    let visibility = Visibility::for_video(view, caller, Some(id))?;
+    let visible = view.video(id)?.filter(|video| visibility.sees(video));
+    visible.ok_or_else(|| not_found(id.into()).hint("vsctl ls"))
+}
+
+fn not_found(video: VideoRef<'_>) -> Failure {
+    Failure::new(ErrorCode::NotFound, format!("video `{video}` not found"))
 }
 
 /// Finds a video like [`find_video`]. `alike` avoids a full scan by listing the videos whose name
@@ -41,10 +96,7 @@ pub(super) fn find_video_among(
 
     match found? {
         VideoMatch::One(record) => Ok(*record),
-        VideoMatch::None => {
-            Err(Failure::new(ErrorCode::NotFound, format!("video `{name}` not found"))
-                .hint("vsctl ls"))
-        }
+        VideoMatch::None => Err(not_found(name.into()).hint("vsctl ls")),
         VideoMatch::Ambiguous(candidates) => {
             let mut failure =
                 Failure::new(ErrorCode::Ambiguous, format!("`{name}` matches more than one video"));
@@ -57,10 +109,15 @@ pub(super) fn find_video_among(
 }
 
 /// Finds a video to play. Like [`find_video`], but fails for a video in the trash.
-pub fn find_playable(view: &View<'_>, caller: &Caller, name: &str) -> Result<VideoRecord, Failure> {
-    let video = find_video(view, caller, name)?;
+pub fn find_playable<'a>(
+    view: &View<'_>,
+    caller: &Caller,
+    wanted: impl Into<VideoRef<'a>>,
+) -> Result<VideoRecord, Failure> {
+    let wanted = wanted.into();
+    let video = find_video(view, caller, wanted)?;
     if video.trashed.is_some() {
-        return Err(Failure::new(ErrorCode::NotFound, format!("video `{name}` not found"))
+        return Err(not_found(wanted)
             .because("it is in the trash")
             .hint(format!("vsctl restore {}", video.id)));
     }
@@ -68,12 +125,12 @@ pub fn find_playable(view: &View<'_>, caller: &Caller, name: &str) -> Result<Vid
 }
 
 /// Finds a video like [`find_video`], and checks that the caller may change it.
-pub fn find_own_video(
+pub fn find_own_video<'a>(
     view: &View<'_>,
     caller: &Caller,
-    name: &str,
+    video: impl Into<VideoRef<'a>>,
 ) -> Result<VideoRecord, Failure> {
-    let video = find_video(view, caller, name)?;
+    let video = find_video(view, caller, video)?;
     caller.require(Need::Scope(Scope::Upload))?;
 
     if !caller.may_change(&video.access) {

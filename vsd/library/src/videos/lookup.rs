@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use vs_core::error::Failure;
+use vs_core::{error::Failure, id::VideoId};
 use vs_wire::v1::Consistency;
 use vsd_base::boxed;
 use vsd_core_media::packaging::presentation::Presentation;
@@ -13,7 +13,7 @@ use vsd_core_state::{
 use vsd_meta::service::StateRead;
 
 use super::{
-    find::{asset_of, find_own_video, find_playable, find_video},
+    find::{VideoRef, asset_of, find_own_video, find_playable, find_video},
     reader::OpenVideo,
     service::Library,
 };
@@ -92,8 +92,8 @@ impl LibraryState {
     }
 
     /// Whether the video exists and the caller may change it.
-    pub fn may_change(&self, caller: &Caller, name: &str) -> bool {
-        find_own_video(&self.0.view(), caller, name).is_ok()
+    pub fn may_change(&self, caller: &Caller, id: VideoId) -> bool {
+        find_own_video(&self.0.view(), caller, id).is_ok()
     }
 
     /// Finds a video that the caller may see, even in the trash, for its thumbnail.
@@ -104,9 +104,13 @@ impl LibraryState {
     }
 
     /// Finds a video that the caller may see and that is not in the trash.
-    pub fn find_playable(self, caller: &Caller, name: &str) -> Result<PlayableVideo, Failure> {
+    pub fn find_playable<'a>(
+        self,
+        caller: &Caller,
+        video: impl Into<VideoRef<'a>>,
+    ) -> Result<PlayableVideo, Failure> {
         let state = self.0;
-        let video = find_playable(&state.view(), caller, name)?;
+        let video = find_playable(&state.view(), caller, video)?;
         let asset = asset_of(&state.view(), &video)?;
         Ok(PlayableVideo { video, asset, state })
     }

@@ -1,6 +1,6 @@
 //! The views of a video on each day, for those who may change it.
 
-use vs_core::{error::Failure, feature::Feature};
+use vs_core::{error::Failure, feature::Feature, id::VideoId};
 use vs_wire::v1;
 use vsd_base::system::wall_ms;
 use vsd_core_state::{
@@ -24,11 +24,11 @@ impl Library {
     pub fn view_history(
         &self,
         caller: &Caller,
-        name: &str,
+        id: VideoId,
     ) -> Result<Option<v1::ViewHistory>, Failure> {
         let state = self.meta.local();
         let view = state.view();
-        let video = find_video(&view, caller, name)?;
+        let video = find_video(&view, caller, id)?;
         if !caller.may_change(&video.access) || !view.upgrade()?.supports(Feature::DailyViews) {
             return Ok(None);
         }

@@ -85,7 +85,7 @@ pub(crate) async fn begin(
 ) -> Reply {
     let user_agent = header_text(&headers, header::USER_AGENT).unwrap_or_default();
     let ticket = gateway.access.logins.devices.begin(
-        &gateway.node.meta,
+        gateway.meta(),
         &call,
         Device::Browser { user_agent },
         wall_ms(),
@@ -106,7 +106,7 @@ pub(crate) async fn code_page(
     Params(RedirectParams { next }): Params<RedirectParams>,
 ) -> Reply {
     let ticket = Cookie::Device.value_in(&headers, call.uses_tls).unwrap_or_default();
-    let state = gateway.access.logins.devices.poll(&gateway.node.meta, ticket, wall_ms())?;
+    let state = gateway.access.logins.devices.poll(gateway.meta(), ticket, wall_ms())?;
     let is_live = matches!(state, DeviceState::Waiting(_));
 
     let content = match state {

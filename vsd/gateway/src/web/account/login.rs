@@ -58,7 +58,7 @@ pub(crate) async fn login(
 ) -> Response {
     let secret = Secret(rand::random());
     let password = std::mem::take(&mut form.password);
-    let meta = &gateway.node.meta;
+    let meta = gateway.meta();
     let login = gateway.access.logins.passwords.login(
         meta,
         &call,
@@ -105,7 +105,7 @@ pub(super) fn show_failure(gateway: &Gateway, call: &Call, failure: Failure) -> 
 
 fn show(gateway: &Gateway, call: &Call, form: &LoginForm, note: Markup) -> Response {
     let provider = gateway.access.logins.provider.as_ref();
-    let is_open = registration_in(&gateway.node.meta.local().view()) == Ok(Registration::Open);
+    let is_open = registration_in(&gateway.meta().local().view()) == Ok(Registration::Open);
     // Back leads here after a log-in, which must not look like its end.
     let holder = if call.caller.viewer().is_some() { call.caller.holder() } else { None };
 

@@ -52,7 +52,7 @@ pub(super) fn typed_twice(password: &str, again: &str) -> Result<String, Failure
 /// The page of an invitation. Opening it does not use the invitation up, since messengers open
 /// links to preview them.
 pub(crate) async fn welcome(State(gateway): Shared, call: Call, InPath(secret): InPath) -> Reply {
-    let invitation = Invitation::find(&gateway.node.meta, &secret).await?;
+    let invitation = Invitation::find(gateway.meta(), &secret).await?;
     Ok(show_welcome(&call, &invitation.account.name, Markup::default()))
 }
 
@@ -62,7 +62,7 @@ pub(crate) async fn accept(
     InPath(secret): InPath,
     Fields(form): Fields<PasswordForm, SMALL_FORM>,
 ) -> Reply {
-    let meta = &gateway.node.meta;
+    let meta = gateway.meta();
     let invitation = Invitation::find(meta, &secret).await?;
 
     let accepted = async {

@@ -29,7 +29,7 @@ pub(crate) struct RegisterForm {
 }
 
 pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
-    check_may_register(&gateway.node.meta.local().view(), false)?;
+    check_may_register(&gateway.meta().local().view(), false)?;
     Ok(show(&call, "", Markup::default()))
 }
 
@@ -38,7 +38,7 @@ pub(crate) async fn register(
     call: Call,
     Fields(form): Fields<RegisterForm, SMALL_FORM>,
 ) -> Response {
-    let meta = &gateway.node.meta;
+    let meta = gateway.meta();
     let registered = async {
         let password = typed_twice(&form.password, &form.again)?;
         let account =

@@ -42,7 +42,7 @@ pub(crate) async fn begin(
     call: Call,
     Params(to): Params<Destination>,
 ) -> Reply {
-    Ok(match provider_of(&gateway)?.begin(&gateway.node.meta, &to.next).await {
+    Ok(match provider_of(&gateway)?.begin(gateway.meta(), &to.next).await {
         Ok(redirect) => {
             let cookie =
                 Cookie::SignOn.set(&redirect.cookie, ATTEMPT_LIFETIME.as_secs(), call.uses_tls);
@@ -58,7 +58,7 @@ pub(crate) async fn finish(
     headers: HeaderMap,
     Params(callback): Params<Callback>,
 ) -> Reply {
-    let meta = &gateway.node.meta;
+    let meta = gateway.meta();
     let provider = provider_of(&gateway)?;
 
     let signed_on = async {

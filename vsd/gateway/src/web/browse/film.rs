@@ -74,7 +74,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPat
         div.row.closing {
             @if call.caller.viewer().is_some() { (keep_buttons(&call, film, &detail, &format!("/film/{}", film.id))) }
             @if !folder.is_top() { a.button href=(urls::folder_page(folder.as_str())) { "Open folder" } }
-            @if state.may_change(&call.caller, &film.id) {
+            @if state.may_change(&call.caller, film.video_id()?) {
                 a.button href={ "/share?video=" (film.id) } { "Share" }
                 a.button href={ "/edit/" (film.id) } { "Edit" }
             }

@@ -26,7 +26,7 @@ pub(super) async fn page(gateway: &Gateway, call: &Call, text: &str, offset: u64
         fuzzy: true,
         ..Default::default()
     };
-    let mut found = gateway.node.search.find(&call.caller, request).await?;
+    let mut found = gateway.search().find(&call.caller, request).await?;
     let next_offset = found.next_offset(offset);
 
     let left_out =

@@ -46,7 +46,7 @@ pub(crate) async fn links(
         fuzzy: true,
         ..Default::default()
     };
-    let found = gateway.node.search.find(&call.caller, request).await?;
+    let found = gateway.search().find(&call.caller, request).await?;
 
     let links = html! {
         @for item in found.items() {

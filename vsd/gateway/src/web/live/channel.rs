@@ -107,7 +107,7 @@ pub(crate) async fn control(
     let ChannelForm { action, title, starts_at, name, description, folder, grace_ms, chat, .. } =
         form;
     let next = match action {
-        Action::GoLive => format!("/live/{}", gateway.node.live.due_stream(&call, &id).await?),
+        Action::GoLive => format!("/live/{}", gateway.live().due_stream(&call, &id).await?),
         Action::Schedule => {
             gateway
                 .create_stream(&call, NewStream { title, starts_at, ..NewStream::default() }, id)
@@ -162,7 +162,7 @@ impl Action {
 }
 
 async fn own_channel(gateway: &Gateway, call: &Call, name: &str) -> Result<v1::Channel, Failure> {
-    let channel = gateway.node.live.channel(call, name).await?;
+    let channel = gateway.live().channel(call, name).await?;
     if !channel.may_change {
         return Err(Failure::new(ErrorCode::Denied, "this channel belongs to someone else"));
     }

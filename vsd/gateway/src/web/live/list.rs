@@ -15,8 +15,8 @@ use crate::{
 };
 
 pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
-    let streams = gateway.node.live.list(&call).await?;
-    let channels = gateway.node.live.list_channels(&call).await?;
+    let streams = gateway.live().list(&call).await?;
+    let channels = gateway.live().list_channels(&call).await?;
     let library = gateway.library().local();
     let zone = gateway.time_zone();
     let folder = folder_field(&gateway, &call, "folder", "").await?;
@@ -36,7 +36,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
                         a href={ "/watch/" (stream.video) } dir="auto" { (stream.title) }
                         p.muted { (state_of(stream, &zone)) }
                     }
-                    @if stream.state().is_open() && library.may_change(&call.caller, &stream.video) {
+                    @if stream.state().is_open() && library.may_change(&call.caller, stream.video_id()?) {
                         a.button href={ "/live/" (stream.video) } { "Manage stream" }
                     }
                 }

@@ -44,8 +44,8 @@ pub(crate) async fn create(
 }
 
 pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
-    let stream = gateway.node.live.get(&call, &name).await?;
-    if !gateway.library().local().may_change(&call.caller, &stream.video) {
+    let stream = gateway.live().get(&call, &name).await?;
+    if !gateway.library().local().may_change(&call.caller, stream.video_id()?) {
         return Err(Failure::new(ErrorCode::Denied, "this stream belongs to someone else").into());
     }
     Ok(if stream.state().is_open() {
@@ -77,7 +77,7 @@ pub(crate) async fn control(
     InPath(name): InPath,
     Fields(form): Fields<StudioForm>,
 ) -> Reply {
-    let stream = gateway.node.live.get(&call, &name).await?;
+    let stream = gateway.live().get(&call, &name).await?;
     let (action, title, consequence) = match form.action {
         StudioAction::NewKey => (
             StreamAction::SetKey,
@@ -120,7 +120,8 @@ fn studio_page(
     let id = &stream.video;
 
     // The page has the only copy of a new key, and so is shown without the audience if that cannot be read.
-    let audience = gateway.library().audience(&call.caller, id).unwrap_or_default();
+    let audience = stream.video_id().and_then(|id| gateway.library().audience(&call.caller, id));
+    let audience = audience.unwrap_or_default();
 
     // The other pages open beside this one, since leaving it stops the camera.
     let content = html! {

@@ -74,7 +74,7 @@ pub(crate) async fn change(
     let request =
         v1::ChangeDatesRequest { videos: form.video.clone(), change: Some(change), dry_run: false };
 
-    match gateway.node.clipper.change_dates(&call, request).await {
+    match gateway.clipper().change_dates(&call, request).await {
         Ok(changed) => {
             let date =
                 changed.items.first().and_then(|first| first.after).map(v1::RecordedDate::as_local);

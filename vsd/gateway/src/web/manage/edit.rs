@@ -9,6 +9,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{
     error::{ErrorCode, Failure},
+    id::VideoId,
     manifest::{POSTER_TRACK, TrackKind},
     media::menu::labels,
     text::counted,
@@ -54,7 +55,7 @@ pub(super) async fn own_video(
 ) -> Result<v1::Video, Failure> {
     let detail = gateway.library().detail(&call.caller, name, Consistency::Linearizable).await?;
     let video = detail.video.unwrap_or_default();
-    if !gateway.library().local().may_change(&call.caller, &video.id) {
+    if !gateway.library().local().may_change(&call.caller, video.video_id()?) {
         let what = format!("“{}” was uploaded by somebody else", video.title);
         return Err(Failure::new(ErrorCode::Denied, what)
             .hint("you can change and share only your own videos"));
@@ -134,7 +135,7 @@ async fn apply(
         .access
         .edit_film(
             call,
-            &video.id,
+            video.video_id()?,
             edit,
             form.new_viewers(&before),
             form.with_related != Some(false),
@@ -145,10 +146,10 @@ async fn apply(
 /// Whether the form lets somebody new see the video. An invalid form is refused later, with its fields.
 async fn would_widen(gateway: &Gateway, call: &Call, video: &v1::Video, form: &VideoForm) -> bool {
     let before = VideoForm::of(video);
-    let Ok(edit) = form.changes_to(&before) else { return false };
+    let (Ok(id), Ok(edit)) = (video.video_id(), form.changes_to(&before)) else { return false };
     gateway
         .access
-        .would_widen(&call.caller, &video.id, &edit, form.new_viewers(&before).as_ref())
+        .would_widen(&call.caller, id, &edit, form.new_viewers(&before).as_ref())
         .await
         .unwrap_or(true)
 }
@@ -168,7 +169,12 @@ async fn page_after(
     let before = VideoForm::of(video);
     let changes_audience = form.new_viewers(&before).is_some() || form.folder != before.folder;
     if changes_audience
-        && !gateway.access.list_exposures(&call.caller, &video.id).await?.items.is_empty()
+        && !gateway
+            .access
+            .list_exposures(&call.caller, video.video_id()?.into())
+            .await?
+            .items
+            .is_empty()
     {
         return Ok(urls::exposures_page(&video.id));
     }
@@ -275,16 +281,17 @@ async fn forms(
     video: &v1::Video,
     form: &VideoForm,
 ) -> Result<Markup, Failure> {
+    let id = video.video_id()?;
     let folder = folder_field(gateway, call, "folder", &form.folder).await?;
     let audience = audience_fields(gateway, call, form.audience, &form.viewer).await?;
     let is_limited_by_folder =
         video.private && VideoForm::of(video).audience == Some(Audience::Everyone);
-    let seen_by = seen_by::audience(gateway.library().audience(&call.caller, &video.id)?.as_ref());
+    let seen_by = seen_by::audience(gateway.library().audience(&call.caller, id)?.as_ref());
     let back = urls::watch_page(call, &video.id);
     let related =
         gateway.library().list_related(&call.caller, std::slice::from_ref(&video.id)).await?;
-    let exposed = gateway.access.list_exposures(&call.caller, &video.id).await?.items.len();
-    let history = gateway.library().view_history(&call.caller, &video.id)?;
+    let exposed = gateway.access.list_exposures(&call.caller, id.into()).await?.items.len();
+    let history = gateway.library().view_history(&call.caller, id)?;
 
     Ok(html! {
         form.fields method="post" data-guarded {
@@ -316,7 +323,7 @@ async fn forms(
             }
             (buttons("Save", &back))
         }
-        (files(gateway, call, &video.id)?)
+        (files(gateway, call, id)?)
         @if let Some(history) = &history { (view_chart(history)) }
         h2 { "Trash" }
         form method="post" action=(back) {
@@ -336,7 +343,7 @@ fn picture_label(track: &str) -> &'static str {
     }
 }
 
-fn files(gateway: &Gateway, call: &Call, id: &str) -> Result<Markup, Failure> {
+fn files(gateway: &Gateway, call: &Call, id: VideoId) -> Result<Markup, Failure> {
     let tracks = gateway.library().local().find_playable(&call.caller, id)?.asset.tracks;
     let of_kind = |kind| tracks.iter().filter(move |track| track.kind == kind);
     let posters =
@@ -345,7 +352,7 @@ fn files(gateway: &Gateway, call: &Call, id: &str) -> Result<Markup, Failure> {
 
     Ok(html! {
         h2 #files { "Poster and subtitles" }
-        img.preview src=(urls::thumbnail(call, id)) alt="";
+        img.preview src=(urls::thumbnail(call, &id.to_string())) alt="";
         form method="post" action={ "/edit/" (id) "/remove" } { ul.lines {
             @for (track, label) in posters.chain(subtitles) {
                 li {

@@ -59,7 +59,7 @@ pub(crate) async fn show_or_return(
     let mut exposed = Vec::new();
     let mut exposures: Vec<v1::Exposure> = Vec::new();
     for video in videos {
-        let mut own = gateway.access.list_exposures(&call.caller, video).await?.items;
+        let mut own = gateway.access.list_exposures(&call.caller, video.into()).await?.items;
         own.retain(|new| exposures.iter().all(|known| known.id != new.id));
         if !own.is_empty() {
             exposed.push(video);

@@ -331,7 +331,7 @@ async fn move_to(gateway: &Gateway, call: &Call, selection: &Selection, folder: 
             if let [only] = &selection.video[..]
                 && gateway
                     .access
-                    .list_exposures(&call.caller, only)
+                    .list_exposures(&call.caller, only.into())
                     .await
                     .is_ok_and(|open| !open.items.is_empty()) =>
         {

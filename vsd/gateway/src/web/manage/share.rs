@@ -140,7 +140,7 @@ impl ShareForm {
     }
 
     async fn channel_target(&self, gateway: &Gateway, call: &Call) -> Result<Target, Failure> {
-        let v1::Channel { id, name, .. } = gateway.node.live.channel(call, &self.channel).await?;
+        let v1::Channel { id, name, .. } = gateway.live().channel(call, &self.channel).await?;
         Ok(Target {
             title: name,
             page: urls::channel_page(&id),

@@ -92,7 +92,7 @@ pub(crate) async fn cut(
     InPath(name): InPath,
     Fields(form): Fields<TrimForm>,
 ) -> Reply {
-    let clip = async { gateway.node.clipper.clone().make_clip(&call, form.request(&name)?).await };
+    let clip = async { gateway.clipper().clone().make_clip(&call, form.request(&name)?).await };
     match clip.await {
         Ok(plan) if form.confirmed.is_empty() => ask(&gateway, &call, &plan, form),
         Ok(clip) => {
@@ -177,13 +177,8 @@ fn ask(gateway: &Gateway, call: &Call, plan: &v1::Clip, form: TrimForm) -> Reply
     }
     sentences.extend(plan.warnings.iter().map(|warning| format!("Note that {warning}")));
     if form.replace {
-        let kept_ms = gateway
-            .node
-            .meta
-            .local()
-            .view()
-            .setting(SettingName::TrashKeep)
-            .map_err(Failure::from)?;
+        let kept_ms =
+            gateway.meta().local().view().setting(SettingName::TrashKeep).map_err(Failure::from)?;
         let kept = span(Duration::from_millis(kept_ms));
         sentences.push(format!(
             "The uncut video goes to the trash and is permanently deleted after {kept}"

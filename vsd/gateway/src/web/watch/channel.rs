@@ -103,7 +103,7 @@ impl ChannelView {
         params: ChannelParams,
         context: PlayerContext,
     ) -> Result<Self, Failure> {
-        let channel = gateway.node.live.channel(call, name).await?;
+        let channel = gateway.live().channel(call, name).await?;
         let is_recording = params.recording && offers_recording(&channel);
         let current = channel.current.as_ref().map(|stream| &stream.video);
 

@@ -90,7 +90,7 @@ async fn in_playlist(
         found => found?,
     };
 
-    let neighbours = gateway.library().neighbours_in(&call.caller, &playlist, &video.id)?;
+    let neighbours = gateway.library().neighbours_in(&call.caller, &playlist, video.video_id()?)?;
     let autoplay_mode = if video.video_kind() == VideoKind::Clip {
         AutoplayMode::Immediate
     } else {
@@ -112,11 +112,12 @@ async fn videos_around(
     list: ClipList,
 ) -> Result<WatchQueue, Failure> {
     let library = gateway.library();
+    let id = video.video_id()?;
     let is_clip = video.video_kind() == VideoKind::Clip;
     let is_in_clip_list = is_clip && (list.all || list.timeline);
     if !is_in_clip_list {
         // A clip may be one of several parts, such as the first disc of a wedding.
-        let neighbours = library.neighbours(&call.caller, &video.id).await?;
+        let neighbours = library.neighbours(&call.caller, id.into()).await?;
         if !is_clip || neighbours.count > 1 {
             return Ok(WatchQueue {
                 neighbours,
@@ -130,7 +131,7 @@ async fn videos_around(
     // These are the orders of the pages that list a folder.
     let order = if call.link.is_some() { v1::Order::Oldest } else { v1::Order::Name };
     let in_folder = (!list.timeline).then_some(order);
-    let neighbours = library.neighbours_of_clip(&call.caller, &video.id, in_folder).await?;
+    let neighbours = library.neighbours_of_clip(&call.caller, id, in_folder).await?;
     let autoplay_mode = if list.all { AutoplayMode::Immediate } else { AutoplayMode::Offered };
     Ok(WatchQueue { neighbours, autoplay_mode, list, playlist: None })
 }
@@ -185,7 +186,12 @@ pub(crate) async fn change(
 
     let video = gateway.library().change(&call, &name, change, false).await?;
     if form.action == "trash"
-        && !gateway.access.list_exposures(&call.caller, &video.id).await?.items.is_empty()
+        && !gateway
+            .access
+            .list_exposures(&call.caller, video.video_id()?.into())
+            .await?
+            .items
+            .is_empty()
     {
         return Ok(Redirect::to(&urls::exposures_page(&video.id)).into_response());
     }

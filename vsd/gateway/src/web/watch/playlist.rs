@@ -42,11 +42,10 @@ pub(crate) async fn embedded(
     let named = params.video.parse().ok().filter(|video| playlist.videos.contains(video));
     let video = named.or(playlist.videos.first().copied());
     let video = video
-        .ok_or_else(|| Failure::new(ErrorCode::NotFound, "this playlist has no videos yet"))?
-        .to_string();
-    let screen = Screen::of(&gateway, &call, &video, PlayerContext::Embedded).await?;
+        .ok_or_else(|| Failure::new(ErrorCode::NotFound, "this playlist has no videos yet"))?;
+    let screen = Screen::of(&gateway, &call, &video.to_string(), PlayerContext::Embedded).await?;
     let v1::Neighbours { number, count, previous, next } =
-        library.neighbours_in(&call.caller, &playlist, &video)?;
+        library.neighbours_in(&call.caller, &playlist, video)?;
 
     let player = urls::embedded_playlist(&call, &playlist.described.id);
     let url = |video: &v1::Video| format!("{player}?video={}#autoplay", video.id);

@@ -55,11 +55,12 @@ impl Screen {
         let mut detail = library.detail(caller, name, Consistency::Stale).await?;
         library.add_audience(caller, &mut detail)?;
         let video = detail.video.take().unwrap_or_default();
-        let may_change = context != PlayerContext::Embedded && state.may_change(caller, &video.id);
+        let id = video.video_id()?;
+        let may_change = context != PlayerContext::Embedded && state.may_change(caller, id);
 
         let mut media = None;
         if video.status() == VideoStatus::Ready {
-            media = Some(gateway.open_in(state, caller, &video.id).await?);
+            media = Some(gateway.open_in(state, caller, id.into()).await?);
         }
         let recording_bytes =
             media.as_ref().and_then(|media| Some(media.recording()?.as_original().bytes));
@@ -118,15 +119,15 @@ impl Screen {
 /// The origins at which the player goes on if this gateway dies.
 fn other_gateways(gateway: &Gateway) -> Vec<String> {
     // A browser would send them no cookie.
-    if !gateway.node.meta.tls().is_open() {
+    if !gateway.meta().tls().is_open() {
         return Vec::new();
     }
 
     // A Content-Security-Policy has no syntax for IPv6 addresses.
     let fits_policy =
         |addr: &str| addr.chars().all(|c| c.is_ascii_alphanumeric() || ".-:".contains(c));
-    let mut cluster = gateway.node.meta.cluster_state();
-    cluster.nodes.retain(|other| other.id != gateway.node.id.0 && fits_policy(&other.addr));
+    let mut cluster = gateway.meta().cluster_state();
+    cluster.nodes.retain(|other| other.id != gateway.node_id().0 && fits_policy(&other.addr));
 
     let addrs = gateway_addrs(&cluster).into_iter().take(OTHER_GATEWAYS_MAX);
     addrs.map(|addr| format!("http://{addr}")).collect()

@@ -1,13 +1,20 @@
 //! What the library says of who sees a video, before and after a change.
 
+use vs_core::id::VideoId;
 use vs_wire::v1;
-use vsd_core_state::testing::ORIGINAL_BYTES;
+use vsd_core_state::{access::caller::Caller, testing::ORIGINAL_BYTES};
 
 use super::household::Household;
-use crate::videos::shortfall::shortfall_of_video;
+use crate::{testing::TempLibrary, videos::shortfall::shortfall_of_video};
+
+fn id_of(library: &TempLibrary, title: &str) -> VideoId {
+    let found = library.local().find_even_trashed(&Caller::AuthDisabled, title);
+    found.expect("it is there").video.id
+}
 
 fn summary(household: &Household, title: &str) -> String {
-    let audience = household.library.audience(&household.ana.caller, title);
+    let audience =
+        household.library.audience(&household.ana.caller, id_of(&household.library, title));
     audience.expect("it is found").expect("she may change it").summary
 }
 
@@ -15,8 +22,10 @@ fn summary(household: &Household, title: &str) -> String {
 async fn each_account_has_its_reason() {
     let Household { library, ben, .. } = Household::new().await;
 
-    let audience =
-        library.audience(&ben.caller, "Heat").expect("found").expect("an editor is told");
+    let audience = library
+        .audience(&ben.caller, id_of(&library, "Heat"))
+        .expect("found")
+        .expect("an editor is told");
 
     let line = |it: &v1::AccountAccess| format!("{} {} {}", it.sees, it.name, it.reason);
     assert_eq!(
@@ -46,7 +55,10 @@ async fn whoever_may_not_change_a_video_is_not_told() {
     let Household { library, ana, guest, .. } = Household::new().await;
     let holiday = library.show(&ana, "Holiday").await.id;
 
-    assert_eq!(library.audience(&guest.caller, "Holiday").expect("it is found"), None);
+    assert_eq!(
+        library.audience(&guest.caller, id_of(&library, "Holiday")).expect("it is found"),
+        None
+    );
 
     let folder = Some("Films".to_owned());
     let request = v1::GetAudiencesRequest { videos: vec![holiday], folder, ..Default::default() };

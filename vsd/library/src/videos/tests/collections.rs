@@ -47,7 +47,8 @@ async fn ids_on(library: &TempLibrary, call: &Call, shelf: Shelf, name: &str) ->
 }
 
 async fn next_after(library: &TempLibrary, video: &str) -> Option<String> {
-    let neighbours = library.neighbours(&anybody().caller, video).await.expect("it is found");
+    let neighbours =
+        library.neighbours(&anybody().caller, video.into()).await.expect("it is found");
     neighbours.next.map(|video| video.title)
 }
 

@@ -245,12 +245,12 @@ async fn clips_have_their_neighbours_among_clips() {
     }
     assert_eq!(names(&library, &anybody(), list(Shelf::Clips, "")).await, ["c", "d", "a", "b"]);
 
-    let clip = library.show(&anybody(), "a").await.id;
+    let clip = library.show(&anybody(), "a").await.video_id().expect("an id");
     for (in_folder, around) in
         [(None, "d b"), (Some(Order::Name), " b"), (Some(Order::Oldest), "b c")]
     {
         let found = library
-            .neighbours_of_clip(&anybody().caller, &clip, in_folder)
+            .neighbours_of_clip(&anybody().caller, clip, in_folder)
             .await
             .expect("it is found");
         let titles = [found.previous, found.next].map(|video| video.unwrap_or_default().title);

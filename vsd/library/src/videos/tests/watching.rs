@@ -203,13 +203,12 @@ async fn views_and_time_watched_are_kept_by_day_for_whoever_may_change_the_video
     library.usage.add_served(id, 50);
     library.commit_before_stop().await;
 
-    let history =
-        library.view_history(&ana.caller, &id.to_string()).expect("readable").expect("it is hers");
+    let history = library.view_history(&ana.caller, id).expect("readable").expect("it is hers");
     let sum = |of: fn(&v1::DayViews) -> u64| history.days.iter().map(of).sum::<u64>();
     assert_eq!((sum(|day| day.views), sum(|day| day.watched_ms)), (1, 34_000));
     assert_eq!(sum(|day| day.served_bytes), 750);
     assert_eq!(library.show(&ben, "film").await.week_views, 1);
-    assert_eq!(library.view_history(&ben.caller, &id.to_string()).expect("readable"), None);
+    assert_eq!(library.view_history(&ben.caller, id).expect("readable"), None);
 }
 
 #[tokio::test(flavor = "multi_thread")]
