@@ -92,8 +92,25 @@ fn assert_is_laid_out_for_kodi(folder: &Path) {
     assert!(read("Birch Street/season01-poster.jpg").ends_with("season01-poster.jpg"));
 }
 
+fn node_with_collection() -> Node {
+    let node = Node::start(&[]);
+    write_videos(node.tools());
+    write_files_beside(node.tools());
+    must(node.tools(), "upload -r videos");
+    node
+}
+
+/// Runs a command with the folder as its last argument on a new node, which must then have the collection.
+#[track_caller]
+fn assert_is_read_back(command: [&str; 2], folder: &Path) {
+    let other = Node::start(&[]);
+    let folder = folder.to_str().expect("the path is text");
+    other.tools().vsctl(&[&command[..], &[folder]].concat()).ok();
+    assert_has_collection(other.tools());
+}
+
 #[test]
-fn what_lies_beside_a_video_is_kept_found_saved_and_written_back() {
+fn an_upload_keeps_what_lies_beside_a_video() {
     let node = Node::start(&[]);
     let tools = node.tools();
     write_videos(tools);
@@ -104,18 +121,38 @@ fn what_lies_beside_a_video_is_kept_found_saved_and_written_back() {
     vsctl(tools, "upload -r videos --dry-run").ok().says(&["forecast", "1 replica"]);
     vsctl(tools, "upload -r videos").ok().says(&["Next.mp4.part", "(1 unfinished, 1 picture)"]);
     assert_has_collection(tools);
+}
+
+#[test]
+fn search_finds_the_details_of_nfo_files() {
+    let node = node_with_collection();
+    let tools = node.tools();
 
     must(tools, "search-index rebuild --wait");
     let found = |words| column(&tools.items(&["search", words]), "title");
     assert_eq!(found("ferryman"), [FILM]);
     assert_eq!(found("sitcom"), [EPISODE]);
     assert_eq!(found("slate"), [FILM, "Slate Coast (2012) - Trailer"]);
+}
 
-    let [downloaded, backup] = ["downloaded", "backup"].map(|name| tools.home().join(name));
-    must(tools, "download --all --to downloaded");
+#[test]
+fn a_download_is_laid_out_for_kodi() {
+    let node = node_with_collection();
+    let downloaded = node.tools().home().join("downloaded");
+
+    must(node.tools(), "download --all --to downloaded");
+    assert_is_laid_out_for_kodi(&downloaded);
+    assert_is_read_back(["upload", "-r"], &downloaded);
+}
+
+#[test]
+fn a_backup_as_files_restores_the_collection() {
+    let node = node_with_collection();
+    let tools = node.tools();
+    let backup = tools.home().join("backup");
+
     must(tools, "backup create backup --as-files");
     must(tools, "backup verify backup");
-    assert_is_laid_out_for_kodi(&downloaded);
     assert_is_laid_out_for_kodi(&backup);
 
     tools.vsctl(&["video", "edit", FILM, "--kind", "clip"]).ok();
@@ -123,12 +160,7 @@ fn what_lies_beside_a_video_is_kept_found_saved_and_written_back() {
     must(tools, &format!("backup restore backup {film} --at 2999-01-01 --yes"));
     assert_has_collection(tools);
 
-    for (command, folder) in [(["upload", "-r"], downloaded), (["backup", "restore"], backup)] {
-        let other = Node::start(&[]);
-        let folder = folder.to_str().expect("the path is text");
-        other.tools().vsctl(&[&command[..], &[folder]].concat()).ok();
-        assert_has_collection(other.tools());
-    }
+    assert_is_read_back(["backup", "restore"], &backup);
 }
 
 #[test]

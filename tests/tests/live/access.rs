@@ -12,7 +12,7 @@ use super::stream::{AS_IT_IS, CLIP_FRAMES, Stream, send};
 use crate::browsing::household::column;
 
 #[test]
-fn a_private_stream_is_for_its_owner_and_her_guests_and_counts_against_her_quota() {
+fn a_private_stream_is_limited_to_its_owners_guests_and_quota() {
     let library = Library::start(&[]);
     let [ana, ben] = ["ana", "ben"].map(|name| library.add_user(name, "uploader"));
     let stream = Stream::create(&ana, "Wedding --private");
@@ -32,6 +32,22 @@ fn a_private_stream_is_for_its_owner_and_her_guests_and_counts_against_her_quota
         assert_eq!(library.ask("GET", &own_path, &[], "").status, 401, "{file}");
     }
 
+    let public = Stream::create(&ana, "Lecture");
+    let used = stream.until("its size", |_| true)["bytes"].as_u64().expect("it is a number");
+    must(library.admin(), &format!("user set ana --quota {}B", used * 3 / 2));
+    let _ = send(&public.rtmp_url, AS_IT_IS);
+    public.await_trouble("quota");
+    assert!(public.end() < CLIP_FRAMES);
+    assert_eq!(stream.end(), CLIP_FRAMES);
+}
+
+#[test]
+fn the_owner_of_a_stream_moderates_the_chat_of_its_guests() {
+    let library = Library::start(&[]);
+    let ana = library.add_user("ana", "uploader");
+    let stream = Stream::create(&ana, "Wedding --private");
+    let link = Issued::by(&ana, &["share", &stream.id]);
+
     let as_guest =
         |method, body| library.ask(method, &format!("{}/messages", link.path()), &[], body);
     let greeting = r#"{"name": "ana", "text": "Hello"}"#;
@@ -46,8 +62,14 @@ fn a_private_stream_is_for_its_owner_and_her_guests_and_counts_against_her_quota
     must(&ana, "chat mode Wedding accounts");
     assert_eq!(as_guest("POST", greeting).status, 403);
     assert!(!as_guest("GET", "").text().contains("Welcome"));
+}
 
-    let public = Stream::create(&ana, "Lecture");
+#[test]
+fn another_uploader_cannot_control_a_stream() {
+    let library = Library::start(&[]);
+    let [ana, ben] = ["ana", "ben"].map(|name| library.add_user(name, "uploader"));
+    let _ = Stream::create(&ana, "Lecture");
+
     for line in ["live end Lecture", "live rotate-key Lecture", "chat mode Lecture off"] {
         assert_eq!(
             vsctl(&ben, line).error_code(),
@@ -55,13 +77,6 @@ fn a_private_stream_is_for_its_owner_and_her_guests_and_counts_against_her_quota
             "{line}"
         );
     }
-
-    let used = stream.until("its size", |_| true)["bytes"].as_u64().expect("it is a number");
-    must(library.admin(), &format!("user set ana --quota {}B", used * 3 / 2));
-    let _ = send(&public.rtmp_url, AS_IT_IS);
-    public.await_trouble("quota");
-    assert!(public.end() < CLIP_FRAMES);
-    assert_eq!(stream.end(), CLIP_FRAMES);
 }
 
 /// A script that runs in its own network namespace, whose loopback device has a second address. What is sent to that address comes

@@ -31,6 +31,7 @@ use vs_tests::{
 };
 use vsd_core_state::access::routes::{ROUTES, find_route};
 
+const PAGE: (&str, &str) = ("accept", "text/html");
 /// Each may do all that those before it may.
 const CALLERS: [&str; 5] = ["nobody", "viewer", "uploader", "operator", "admin"];
 /// What a node serves beside the `.proto` files and `openapi.json`.
@@ -666,37 +667,39 @@ fn cookie_of(answer: &Answer) -> &str {
 }
 
 #[test]
-fn a_browser_logs_in_and_out_and_other_sites_cannot_use_its_session() {
-    let web = format!("127.0.0.1:{}", free_port());
-    let library = Library::start(&[
-        &format!("gateway.http_listen={web}"),
-        "gateway.cors_origins=https://friend.example",
-    ]);
-    let token = token_of(&library.add_user("eva", "viewer"));
-    let page = ("accept", "text/html");
-    let form = format!("name=eva&password={PASSWORD}");
+fn a_login_leads_back_only_to_pages_of_the_library() {
+    let (library, form) = library_with_viewer(&[]);
     assert_eq!(
-        library.ask("GET", "/?q=a", &[page], "").header("location"),
+        library.ask("GET", "/?q=a", &[PAGE], "").header("location"),
         Some("/login?next=%2F%3Fq%3Da")
     );
-    let refused = library.ask("POST", "/login", &[FORM], "name=eva&password=mistyped");
-    assert_eq!((refused.status, refused.header("set-cookie")), (401, None));
+
     let log_in =
         |next: &str| library.ask("POST", "/login", &[FORM], &format!("{form}&next={next}"));
     for elsewhere in ["//other.example", "/%5Cother.example", "https://other.example"] {
         assert_eq!(log_in(elsewhere).header("location"), Some("/"), "{elsewhere}");
     }
-    let session = log_in("%2F%3Fq%3Da");
-    assert_eq!(session.header("location"), Some("/?q=a"));
-    let attributes = session.header("set-cookie").expect("a cookie is set");
-    assert!(
-        ["; HttpOnly", "; Secure", "; SameSite="].iter().all(|part| attributes.contains(part)),
-        "{attributes}"
-    );
+    assert_eq!(log_in("%2F%3Fq%3Da").header("location"), Some("/?q=a"));
+}
+
+/// Starts a library with the viewer eva, and returns the form that logs her in.
+fn library_with_viewer(settings: &[&str]) -> (Library, String) {
+    let library = Library::start(settings);
+    let _ = library.add_user("eva", "viewer");
+    (library, format!("name=eva&password={PASSWORD}"))
+}
+
+#[test]
+fn every_page_has_the_security_headers() {
+    let (library, form) = library_with_viewer(&[]);
+    let refused = library.ask("POST", "/login", &[FORM], "name=eva&password=mistyped");
+    assert_eq!((refused.status, refused.header("set-cookie")), (401, None));
+    let session = library.ask("POST", "/login", &[FORM], &form);
     let cookie = ("cookie", cookie_of(&session));
+
     let pages = [
-        library.ask("GET", "/", &[page, cookie], ""),
-        library.ask("GET", "/status", &[page, cookie], ""),
+        library.ask("GET", "/", &[PAGE, cookie], ""),
+        library.ask("GET", "/status", &[PAGE, cookie], ""),
         refused,
     ];
     assert_answers(&pages[0], 200, "Log out <bdi>eva");
@@ -712,15 +715,13 @@ fn a_browser_logs_in_and_out_and_other_sites_cannot_use_its_session() {
             (Some("nosniff"), Some("strict-origin"))
         );
     }
+}
 
-    for (path, body) in [("/logout", ""), ("/login", &form)] {
-        assert_eq!(
-            library
-                .ask("POST", path, &[FORM, cookie, ("origin", "https://other.example")], body)
-                .status,
-            403
-        );
-    }
+#[test]
+fn an_allowed_origin_reads_with_a_token_but_without_cookies() {
+    let library = Library::start(&["gateway.cors_origins=https://friend.example"]);
+    let token = token_of(&library.add_user("eva", "viewer"));
+
     let friend = ("origin", "https://friend.example");
     let preflight =
         library.ask("OPTIONS", "/videos", &[friend, ("access-control-request-method", "GET")], "");
@@ -733,6 +734,12 @@ fn a_browser_logs_in_and_out_and_other_sites_cannot_use_its_session() {
         );
         assert_eq!(answer.header("access-control-allow-credentials"), None);
     }
+}
+
+#[test]
+fn a_session_of_the_plain_port_is_refused_over_tls() {
+    let web = format!("127.0.0.1:{}", free_port());
+    let (library, form) = library_with_viewer(&[&format!("gateway.http_listen={web}")]);
 
     let plain = |method, path, headers: &[_], body: &str| {
         http::ask(&web, method, path, headers, body.as_bytes()).expect("an answer")
@@ -745,8 +752,25 @@ fn a_browser_logs_in_and_out_and_other_sites_cannot_use_its_session() {
         401,
         "it may have been overheard"
     );
+}
 
+#[test]
+fn a_session_ends_only_with_a_logout_from_the_same_site() {
+    let (library, form) = library_with_viewer(&["gateway.cors_origins=https://friend.example"]);
+    let session = library.ask("POST", "/login", &[FORM], &form);
+    let attributes = session.header("set-cookie").expect("a cookie is set");
+    assert!(
+        ["; HttpOnly", "; Secure", "; SameSite="].iter().all(|part| attributes.contains(part)),
+        "{attributes}"
+    );
+    let cookie = ("cookie", cookie_of(&session));
+
+    for (path, body) in [("/logout", ""), ("/login", &form)] {
+        let headers = [FORM, cookie, ("origin", "https://other.example")];
+        assert_eq!(library.ask("POST", path, &headers, body).status, 403);
+    }
     assert_eq!(library.ask("GET", "/videos", &[cookie], "").status, 200);
+
     assert_eq!(cookie_of(&library.ask("POST", "/logout", &[cookie], "")), "__Host-vs_session=");
     assert_eq!(library.ask("GET", "/videos", &[cookie], "").status, 401);
 }
@@ -806,10 +830,8 @@ fn guessing_is_limited_by_an_address_that_only_a_configured_proxy_can_name() {
 }
 
 #[test]
-fn requests_bandwidth_and_uploads_are_limited_for_each_token_and_address() {
-    let mut library = Library::start(&["limits.token_uploads=1"]);
-    let video =
-        Video::store(library.admin(), &numbered(Clip::Short, 1, &library.node.work_dir()), &[]);
+fn uploads_are_limited_for_each_token() {
+    let library = Library::start(&["limits.token_uploads=1"]);
     let [greedy, modest] =
         [(); 2].map(|()| Issued::by(library.admin(), &["token", "create"]).secret);
     let mut upload = TcpStream::connect(library.tunnel.addr()).expect("the port is open");
@@ -830,6 +852,19 @@ fn requests_bandwidth_and_uploads_are_limited_for_each_token_and_address() {
     wait_for("the upload to be over", || {
         (library.ask_with(&greedy, "POST", "/upload").status == 400).then_some(())
     });
+}
+
+fn until_limited(ask: impl Fn() -> Answer) -> Answer {
+    wait_for("the limit", || Some(ask()).filter(|answer| answer.status == 429))
+}
+
+#[test]
+fn the_rates_of_one_token_do_not_limit_another() {
+    let mut library = Library::start(&[]);
+    let video =
+        Video::store(library.admin(), &numbered(Clip::Short, 1, &library.node.work_dir()), &[]);
+    let [greedy, modest] =
+        [(); 2].map(|()| Issued::by(library.admin(), &["token", "create"]).secret);
 
     // what a second allows comes at once, so the file takes two more
     let rate = fs::metadata(&video.path).expect("the file exists").len() / 3;
@@ -837,11 +872,9 @@ fn requests_bandwidth_and_uploads_are_limited_for_each_token_and_address() {
         "limits.token_requests_per_s=1",
         &format!("limits.token_bandwidth={rate}B/s"),
     ]);
-    let until_limited = |ask: &dyn Fn() -> Answer| {
-        wait_for("the limit", || Some(ask()).filter(|answer| answer.status == 429))
-    };
+
     assert_answers(
-        &until_limited(&|| library.ask_with(&greedy, "GET", "/nodes")),
+        &until_limited(|| library.ask_with(&greedy, "GET", "/nodes")),
         429,
         "limits.token_requests_per_s",
     );
@@ -852,10 +885,15 @@ fn requests_bandwidth_and_uploads_are_limited_for_each_token_and_address() {
     wait_for("the limit to pass", || {
         (library.ask_with(&greedy, "GET", "/nodes").status == 200).then_some(())
     });
+}
 
+#[test]
+fn requests_are_limited_for_each_address_behind_a_proxy() {
+    let mut library = Library::start(&[]);
     library.restart_with(&["limits.address_requests_per_s=1", "gateway.proxies=127.0.0.1"]);
+
     let from = |addr| library.ask("GET", "/login", &[("x-forwarded-for", addr)], "");
-    assert_answers(&until_limited(&|| from("192.0.2.1")), 429, "limits.address_requests_per_s");
+    assert_answers(&until_limited(|| from("192.0.2.1")), 429, "limits.address_requests_per_s");
     assert_eq!(from("192.0.2.2").status, 200);
 }
 
