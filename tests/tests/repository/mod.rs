@@ -2,6 +2,7 @@
 
 mod backed_up;
 mod citations;
+mod conditions;
 mod deployment_files;
 mod fresh_builds;
 mod imports;
