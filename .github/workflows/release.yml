@@ -9,6 +9,12 @@ permissions:
   contents: read
 
 jobs:
+  ci:
+    uses: ./.github/workflows/ci.yml
+
+  slow:
+    uses: ./.github/workflows/slow.yml
+
   audit:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -39,7 +45,7 @@ jobs:
           path: target/dist
 
   publish:
-    needs: [audit, build]
+    needs: [ci, slow, audit, build]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
