@@ -50,9 +50,7 @@ export RUSTC_WRAPPER ?= $(CURDIR)/.dev/rustc-wrapper.sh
 PROGRAMS = --package vsd --package vsctl --package vsplay
 # The demo is most people's first build, so it does without incremental data and the line numbers of backtraces.
 DEMO_BUILD = export CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false
-RUNNER = "$${CARGO_TARGET_DIR:-target}/debug/vs-test-runner"
-RUN_ON_DEMO_BUILD = $(DEMO_BUILD) && $(CARGO) build-runner && $(RUNNER)
-RUN_OPTIMISED = $(CARGO) build-runner --profile test && $(RUNNER) --all
+TEST = . .dev/env.sh && .dev/test.sh
 BLACK_BOX = test --workspace --exclude vs-sim --test black-box --
 # With the profile of the tests, the macros and the libraries in C are built once for both.
 CLIPPY = clippy --workspace --all-targets --profile test
@@ -132,20 +130,19 @@ install: release
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/systemd/user" config/vsctl-watch@.service \
 	  config/vsctl-{import,backup@}.{service,timer}
 
-# tests/runner/README.md has the flags for ARGS.
 ifeq ($(ALL),1)
 test: need-tests
-	@$(RUN_OPTIMISED) $(ARGS) $(ONLY)
+	@$(TEST) all $(ONLY)
 else ifeq ($(filter-out 0,$(ALL)),)
-test: need
-	@$(RUN_ON_DEMO_BUILD) $(ARGS) $(ONLY)
+test: need $(if $(ONLY),need-tests)
+	@$(DEMO_BUILD) && $(TEST) demo $(ONLY)
 else
 test:
 	@echo "ALL must be 1 or 0. To run all tests, type: make test ALL=1" >&2; exit 2
 endif
 
 check: need lint
-	@$(RUN_OPTIMISED) --quick $(ARGS) $(ONLY)
+	@$(TEST) quick $(ONLY)
 
 browsers: need-tests test-build
 	@.dev/need.sh browsers
@@ -165,7 +162,7 @@ fix: need-lint
 	@$(IN_LAB_SITE) biome check --write
 	@cargo fmt --all
 	@$(CARGO) $(CLIPPY) --fix --allow-dirty --allow-staged
-	@export VS_FIX=1; $(RUN_OPTIMISED) --jobs 1 vs-wire:: vsd-gateway::routes:: vs-drift::generated:: vs-tests::formats:: \
+	@export VS_FIX=1 VS_TEST_JOBS=1; $(TEST) all vs-wire:: vsd-gateway::routes:: vs-drift::generated:: formats:: \
 	  the_guide_lists_every_type
 
 long: test-build

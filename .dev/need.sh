@@ -99,6 +99,10 @@ if [ "${1:-}" = tests ]; then
   "$(dirname "$0")/servers.sh" install ruff >/dev/null
 fi
 
+if [ "${1:-}" = tests ] && ! command -v cargo-nextest >/dev/null && ! "$(dirname "$0")/servers.sh" install cargo-nextest >/dev/null; then
+  echo "the tests run faster with cargo-nextest: https://nexte.st" >&2
+fi
+
 if [ "${1:-}" = tests ] && ! "$(dirname "$0")/servers.sh" install pulseaudio >/dev/null; then
   echo "the test of audio sync will be skipped, since PulseAudio cannot be downloaded. Try: sudo apt-get update" >&2
 fi

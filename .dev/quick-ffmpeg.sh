@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Writes scripts named ffmpeg and ffprobe into a folder, which the test runner puts first in PATH.
+# Writes scripts named ffmpeg and ffprobe into a folder, which .dev/test.sh puts first in PATH.
 #
 #   quick-ffmpeg.sh FOLDER
 #

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { FULL_ONLY, LONG_MS, Node, inRepo, until } from './nodes.js';
 import { PLAYERS, openOutside, scenario, visit, watch } from './players.js';
 
-const collection = inRepo(process.env.VS_MEDIA || '../shared/media');
-const skip = FULL_ONLY.skip || (!existsSync(collection) && 'there is no ../shared/media, nor VS_MEDIA');
+const collection = process.env.VS_MEDIA && inRepo(process.env.VS_MEDIA);
+const skip = FULL_ONLY.skip || (!collection && 'there is no media collection; VS_MEDIA can name its folder');
 const names = readFileSync(inRepo('tests/fixtures/media.txt'), 'utf8').match(/^[\w-]+\/.*?(?= +\| \d)/gm);
 // Chromium gives up at their damaged packets. The page must say so.
 const UNDECODABLE = ['bitflip.mkv', 'bitflip_moov.mp4', 'sample_with_invalid_nalu.mp4'].map((name) => `malformed/${name}`);

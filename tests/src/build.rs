@@ -1,8 +1,8 @@
 //! Makes sure that tests run the programs of the current sources.
 //!
 //! Cargo builds a program only for the tests of its own package, so under `cargo test` these tests
-//! would find an old `vsd`, or none. They therefore have cargo build the programs first. The runner
-//! of `make test` has built them already, and starts the tests without the variable `CARGO`.
+//! would find an old `vsd`, or none. They therefore have cargo build the programs first. `make test`
+//! has built them already, and says so with `VS_PROGRAMS_BUILT`.
 
 use std::{
     env,
@@ -24,7 +24,8 @@ pub fn build_dir() -> PathBuf {
         let own = env::current_exe().expect("a test has a path");
         let folder = own.ancestors().nth(2).expect("tests are in the folder `deps`");
 
-        if let Some(cargo) = env::var_os("CARGO") {
+        let is_built = env::var_os("VS_PROGRAMS_BUILT").is_some();
+        if !is_built && let Some(cargo) = env::var_os("CARGO") {
             build_programs(&cargo, folder);
         }
         folder.to_owned()

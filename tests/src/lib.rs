@@ -11,8 +11,7 @@
 //!   only where time is promised.
 //! - Tests run in many processes at once, so ports and other things that they could share need a
 //!   [`claim`].
-//! - A test that cannot run on this machine prints `skipped: ` and the reason, and returns. It is
-//!   counted as skipped, which fails CI unless `runner/schedule.toml` allows the reason.
+//! - A test that cannot run on this machine calls [`skip`], and returns.
 //! - Tests need nothing but ffmpeg: they generate their videos ([`media::Clip`]).
 
 mod build;
@@ -38,6 +37,7 @@ pub mod s3;
 pub mod screen;
 pub mod secured;
 pub mod servers;
+mod skip;
 pub mod storage;
 mod tools;
 pub mod wait;
@@ -49,5 +49,6 @@ pub use crate::{
     },
     program::{Checked, Output},
     proxy::{Cut, Link, Proxy},
+    skip::skip,
     tools::{Tools, Upload},
 };

@@ -10,7 +10,7 @@ use vs_client::cli::{
     man::{Manual, escape},
 };
 use vs_core::error::ErrorCode;
-use vs_tests::{program, repo};
+use vs_tests::{program, repo, skip};
 
 /// Widest line of any help text, in characters.
 const HELP_COLUMNS: usize = 80;
@@ -210,7 +210,7 @@ fn fish_can_read_its_completion_scripts() {
 
 fn assert_shell_reads_its_scripts(shell: &str) {
     if program::run(program::bare("which").arg(shell)).code != 0 {
-        return eprintln!("skipped: {shell} is not installed");
+        return skip(&format!("{shell} is not installed"));
     }
 
     let (_, completions) = folders();

@@ -1,30 +1,22 @@
-//! An optional collection of real and malformed media files: in `shared/media` next to the
-//! repository, or in `VS_MEDIA`.
+//! Collections of real and malformed media files. A small one is [generated](super::generated), and
+//! `VS_MEDIA` may name a larger one.
 
 use std::path::{Path, PathBuf};
 
-use crate::repo;
+use crate::skip;
 
-/// From the root of the repository.
-const DEFAULT: &str = "../shared/media";
 /// The collection's folder with malformed files.
 const MALFORMED: &str = "malformed";
 
-/// The collection's folder, if there is one.
-pub(super) fn find() -> Option<PathBuf> {
-    let folder =
-        std::env::var_os("VS_MEDIA").map_or_else(|| repo::root().join(DEFAULT), PathBuf::from);
-    folder.is_dir().then_some(folder)
-}
-
-/// Returns the media collection's folder. If there is none, reports the calling test as skipped.
+/// Returns the folder that `VS_MEDIA` names. Without that variable, reports the calling test as skipped.
 #[must_use]
 pub fn folder() -> Option<PathBuf> {
-    let folder = find();
-    if folder.is_none() {
-        eprintln!("skipped: there is no media collection; VS_MEDIA can name its folder");
-    }
-    folder
+    let Some(folder) = std::env::var_os("VS_MEDIA").map(PathBuf::from) else {
+        skip("there is no media collection; VS_MEDIA can name its folder");
+        return None;
+    };
+    assert!(folder.is_dir(), "VS_MEDIA names {}, which is no folder", folder.display());
+    Some(folder)
 }
 
 /// The malformed or the other files of the collection, by name.

@@ -2,8 +2,8 @@
 
 mod clip;
 pub mod collection;
-pub mod everyday;
 pub mod ffmpeg;
+pub mod generated;
 pub mod held;
 
 pub use self::clip::{Clip, numbered, repeated, repeated_numbered};

@@ -8,7 +8,7 @@ use std::{
 
 use nix::sys::statvfs::statvfs;
 
-use crate::program;
+use crate::{program, skip};
 
 /// A mounted file system; unmounted when dropped.
 #[derive(Debug)]
@@ -23,7 +23,7 @@ impl Mount {
             command.args(["-t", "tmpfs", "-o", &format!("size={size}"), "tmpfs"]).arg(at),
         );
         if output.code != 0 {
-            eprintln!("skipped: mounting is not allowed ({})", output.err.trim());
+            skip(&format!("mounting is not allowed ({})", output.err.trim()));
             return None;
         }
         Some(Self(at.to_owned()))
@@ -44,7 +44,7 @@ impl Mount {
         let output =
             program::run(program::bare("sh").args(["-c", script]).arg(at).args([size, kind]));
         if output.code != 0 {
-            eprintln!("skipped: {kind} cannot be mounted ({})", output.err.trim());
+            skip(&format!("{kind} cannot be mounted ({})", output.err.trim()));
             return None;
         }
         Some(Self(at.to_owned()))
@@ -63,7 +63,7 @@ impl Mount {
         fs::create_dir(at).expect("the folder is created");
         let output = program::run(command);
         if output.code != 0 {
-            eprintln!("skipped: mounting is not allowed ({})", output.err.trim());
+            skip(&format!("mounting is not allowed ({})", output.err.trim()));
             return None;
         }
         Some(Self(at.to_owned()))

@@ -7,6 +7,7 @@ use crate::{
     line::must,
     program::{self, Output},
     servers::{OutsideServer, script},
+    skip,
     storage::Video,
     tools::Tools,
     wait::poll_slowly,
@@ -24,7 +25,7 @@ impl S3 {
     pub fn start() -> Option<Self> {
         let name = std::env::var("VS_S3_SERVER").map_or("garage", |name| name.leak());
         if name == "garage" && program::run(&mut script(&["install", name])).code != 0 {
-            eprintln!("skipped: Garage cannot be installed");
+            skip("Garage cannot be installed");
             return None;
         }
 

@@ -20,7 +20,7 @@ use vs_tests::{
     program::{self, vsd},
     repo,
     secured::{Tunnel, log_in_as, token_of},
-    sha256_of,
+    sha256_of, skip,
     storage::{Video, await_ids_healthy, is_derived, jobs},
     wait::poll_slowly,
 };
@@ -60,7 +60,7 @@ fn nodes(stored: &TempDir, expected: &Value) -> Option<Vec<Node>> {
         .map(|(id, addr)| (id, text(addr)))
         .collect();
     if let Some((_, taken)) = addrs.iter().find(|(_, addr)| TcpListener::bind(addr).is_err()) {
-        eprintln!("skipped: {taken} is in use");
+        skip(&format!("{taken} is in use"));
         return None;
     }
     let node = |(id, addr): (&String, &str)| {

@@ -13,7 +13,7 @@ use vs_tests::{
     Cluster, Cut, FirstStart, Node, Output, Timing, Tools,
     load::{StopOnDrop, await_progress, repeat},
     media::{Clip, numbered},
-    program, sha256,
+    program, sha256, skip,
     storage::data_chunks,
     wait::wait_for,
 };
@@ -312,7 +312,7 @@ fn fake_time() -> Option<String> {
 #[test]
 fn a_clock_that_shows_2030_does_no_harm() {
     let Some(faketime) = fake_time() else {
-        eprintln!("skipped: faketime is not installed");
+        skip("faketime is not installed");
         return;
     };
 

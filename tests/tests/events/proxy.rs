@@ -14,6 +14,7 @@ use vs_tests::{
     Node,
     line::{must, vsctl},
     program::{bare, run, start},
+    skip,
     wait::wait_for,
 };
 
@@ -30,11 +31,11 @@ impl Tinyproxy {
     /// `None` where it is missing, or cannot get a file of hosts of its own.
     fn start(folder: &Path) -> Option<Self> {
         if run(bare("sh").args(["-c", "command -v tinyproxy"])).code != 0 {
-            eprintln!("skipped: tinyproxy is missing");
+            skip("tinyproxy is missing");
             return None;
         }
         if run(bare("unshare").args(["--map-root-user", "--mount", "true"])).code != 0 {
-            eprintln!("skipped: mounting is not allowed");
+            skip("mounting is not allowed");
             return None;
         }
 

@@ -15,7 +15,7 @@ use vs_core::{
         mp4::{Header, Mp4Piece, Splitter},
     },
 };
-use vs_tests::media::{collection, ffmpeg::ffmpeg};
+use vs_tests::media::{collection, ffmpeg::ffmpeg, generated};
 use vsd_core_media::upload::{
     ffmpeg_args::{FfmpegVersion, pass_args},
     probe::PROBE_ARGS,
@@ -105,9 +105,18 @@ fn unusual_files_are_left_to_ffmpeg() {
 }
 
 #[test]
+fn every_generated_file_gets_the_tracks_of_ffmpeg_or_is_left_to_it() {
+    compare_collection(&generated::collection());
+}
+
+#[test]
 fn every_file_of_the_collection_gets_the_tracks_of_ffmpeg_or_is_left_to_it() {
     let Some(folder) = collection::folder() else { return };
-    let files = [false, true].map(|is_malformed| collection::files(&folder, is_malformed)).concat();
+    compare_collection(&folder);
+}
+
+fn compare_collection(folder: &Path) {
+    let files = [false, true].map(|is_malformed| collection::files(folder, is_malformed)).concat();
 
     let mut remuxed = 0;
     for file in files.iter().filter(|file| moov_of(&fs::read(file).expect("readable")).is_some()) {

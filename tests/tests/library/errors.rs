@@ -6,7 +6,7 @@ use vs_tests::{
     Node, Tools,
     media::{Clip, numbered},
     program::{self, bare, run},
-    sha256,
+    sha256, skip,
 };
 
 /// The id of no video.
@@ -305,7 +305,7 @@ fn a_node_with_a_full_disk_refuses_uploads() {
         .and_then(|line| line.trim().trim_end_matches('%').parse().ok())
         .expect("df prints a percentage");
     if used < 2 {
-        eprintln!("skipped: the disk is too empty for any limit");
+        skip("the disk is too empty for any limit");
         return;
     }
     let node = Node::start(&["upload.spool_full_percent=1", "storage.full_percent=1"]);

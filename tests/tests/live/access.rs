@@ -6,6 +6,7 @@ use vs_tests::{
     media::Clip,
     program,
     secured::{Issued, Library, token_of},
+    skip,
 };
 
 use super::stream::{AS_IT_IS, CLIP_FRAMES, Stream, send};
@@ -99,10 +100,10 @@ fn another_machine_may_send_plain_rtmp_only_if_a_setting_allows_it() {
 
     let node = Node::start(&[]);
     if node.tools().shell(&format!("{ISOLATED} true")).code != 0 {
-        return eprintln!("skipped: network namespaces are not allowed");
+        return skip("network namespaces are not allowed");
     }
     if node.tools().shell(&format!("{ISOLATED} ip link")).code != 0 {
-        return eprintln!("skipped: iproute2 is not installed");
+        return skip("iproute2 is not installed");
     }
 
     let send_with = |plain_rtmp: &str| {

@@ -3,7 +3,8 @@
 use nix::sys::signal::Signal;
 use tempfile::TempDir;
 use vs_tests::{
-    Cluster, Mount, Node, Timing, http, media::Clip, process, program, storage::await_ids_healthy,
+    Cluster, Mount, Node, Timing, http, media::Clip, process, program, skip,
+    storage::await_ids_healthy,
 };
 
 use super::stream::{
@@ -78,7 +79,7 @@ fn without_a_quorum_viewers_go_on_for_a_while_and_all_that_they_saw_is_recorded_
 fn a_full_disk_disconnects_the_publisher_and_keeps_the_recording() {
     let folder = TempDir::with_prefix("vs-test-disk-").expect("a temporary folder is created");
     let Some(disk) = Mount::new(folder.path(), "48m") else {
-        return eprintln!("skipped: mounting is not allowed");
+        return skip("mounting is not allowed");
     };
     let node = Node::start(&[&format!("storage.dirs={}", disk.path().display())]);
     let stream = Stream::create(node.tools(), "Wedding");

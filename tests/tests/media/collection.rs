@@ -18,6 +18,7 @@ use vs_tests::{
     media::{
         Clip, collection,
         ffmpeg::{decode, streams, subtitle},
+        generated,
     },
     memory::MEMORY_BYTES_MAX,
     program::{bare, run},
@@ -56,19 +57,26 @@ fn check_all(files: &[PathBuf], check: impl Fn(&Path, usize) -> Vec<String> + Sy
 }
 
 #[test]
+fn generated_videos_download_and_play_unchanged() {
+    check_videos(&generated::collection(), 1);
+}
+
+#[test]
 fn real_videos_download_and_play_unchanged() {
-    check_real_videos(10);
+    let Some(folder) = collection::folder() else { return };
+    check_videos(&folder, 10);
 }
 
 #[test]
 #[ignore = "takes minutes: make long"]
 fn all_real_videos_download_and_play_unchanged() {
-    check_real_videos(1);
+    let Some(folder) = collection::folder() else { return };
+    check_videos(&folder, 1);
 }
 
-fn check_real_videos(every_nth: usize) {
-    let Some(folder) = collection::folder() else { return };
-    let files: Vec<_> = collection::files(&folder, false).into_iter().step_by(every_nth).collect();
+fn check_videos(folder: &Path, every_nth: usize) {
+    let files: Vec<_> = collection::files(folder, false).into_iter().step_by(every_nth).collect();
+    assert!(!files.is_empty(), "the collection has videos");
     // without a worker, which would add tracks to those of the file
     let mut node = Node::start(&["node.roles=metadata,storage,uploader"]);
     let tools = node.tools().clone();
@@ -229,19 +237,25 @@ fn tolerated_samples(track: &Value, source: &Value) -> u64 {
 }
 
 #[test]
+fn generated_malformed_files_do_no_harm() {
+    check_malformed_files(&generated::collection(), 1);
+}
+
+#[test]
 fn malformed_files_do_no_harm() {
-    check_malformed_files(3);
+    let Some(folder) = collection::folder() else { return };
+    check_malformed_files(&folder, 3);
 }
 
 #[test]
 #[ignore = "takes minutes; run by `make long`"]
 fn all_malformed_files_do_no_harm() {
-    check_malformed_files(1);
+    let Some(folder) = collection::folder() else { return };
+    check_malformed_files(&folder, 1);
 }
 
-fn check_malformed_files(every_nth: usize) {
-    let Some(folder) = collection::folder() else { return };
-    let files: Vec<_> = collection::files(&folder, true).into_iter().step_by(every_nth).collect();
+fn check_malformed_files(folder: &Path, every_nth: usize) {
+    let files: Vec<_> = collection::files(folder, true).into_iter().step_by(every_nth).collect();
     assert!(!files.is_empty(), "the collection has malformed files");
     let mut node = Node::start(LIMITS);
     let tools = node.tools().clone();

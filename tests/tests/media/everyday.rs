@@ -11,8 +11,9 @@ use serde_json::Value;
 use vs_tests::{
     Node, Tools, http,
     media::{
-        Clip, collection, everyday,
+        Clip, collection,
         ffmpeg::{assert_indexed, frame_times, streams},
+        generated,
     },
     program::{bare, run},
     sha256,
@@ -117,15 +118,16 @@ fn each_generated_file_gives_its_expected_result() {
     let mut node = start_node();
     let tools = node.tools();
 
-    assert_results_of_table(tools, everyday::folder(), |name| !is_of_collection(name));
+    assert_results_of_table(tools, &generated::everyday(), |name| !is_of_collection(name));
     assert_times(tools);
     assert_pictures(tools);
     assert_indexes(tools);
-    let cut_off = tools.vsctl(&[Path::new("upload"), &everyday::folder().join("cut-off.mp4")]).ok();
+    let cut_off =
+        tools.vsctl(&[Path::new("upload"), &generated::everyday().join("cut-off.mp4")]).ok();
     cut_off.says(&["the file is truncated: ", " of 20 seconds are missing"]);
     tools.vsctl(&["show", "cut-off.mp4"]).ok().says(&["the file is truncated"]);
     tools
-        .try_upload(&everyday::folder().join("bad-sound.mkv"), &[])
+        .try_upload(&generated::everyday().join("bad-sound.mkv"), &[])
         .ok()
         .says(&["audio stream 1 is kept in the original only"]);
     tools.vsctl(&["show", "hdr.mov"]).ok().says(&["HDR (HLG)"]);
@@ -167,7 +169,7 @@ fn assert_times(tools: &Tools) {
         "the audio goes on in step after its pause"
     );
     for name in ["uneven.mov", "slides.mov", "still-screen.mp4"] {
-        assert_eq!(times(name, "v0"), frame_times(&everyday::folder().join(name)), "{name}");
+        assert_eq!(times(name, "v0"), frame_times(&generated::everyday().join(name)), "{name}");
     }
 }
 
@@ -185,7 +187,7 @@ fn measure(inputs: &[&Path], filter: &str, word: &str) -> f64 {
 }
 
 fn assert_pictures(tools: &Tools) {
-    let source = |name| everyday::folder().join(name);
+    let source = |name| generated::everyday().join(name);
     let turned = &streams(&tools.download_track("upright.mov", "v0"))[0];
     assert_eq!([&turned["width"], &turned["height"]], [360, 640]);
     assert_eq!(tools.ls(&["upright", "--filter", "width=360,height=640"]).len(), 2);
@@ -227,7 +229,7 @@ fn assert_indexes(tools: &Tools) {
 #[test]
 fn a_folder_gives_its_films_with_their_subtitles_and_posters() {
     let node = start_node();
-    let folder = everyday::folder().join("folder");
+    let folder = generated::everyday().join("folder");
     let tools = node.tools();
     run(bare("cp").arg("-a").arg(&folder).arg(tools.home())).ok();
     tools
@@ -265,7 +267,7 @@ fn a_folder_gives_its_films_with_their_subtitles_and_posters() {
 #[test]
 fn a_dvd_is_one_video_without_its_menus() {
     let node = start_node();
-    let original = everyday::folder().join("interlaced.vob");
+    let original = generated::everyday().join("interlaced.vob");
     let tools = node.tools();
     let bytes = fs::read(&original).expect("the clip is readable");
     let disc = tools.home().join("discs/Wedding/VIDEO_TS");
@@ -299,7 +301,7 @@ fn ffmpeg_runs_once_and_a_stream_that_stops_it_costs_only_itself() {
     let node = Node::start(&[&format!("media.ffmpeg={}", wrapper.display())]);
     let runs = || fs::read_dir(&scratch).expect("the folder is readable").count() - 1;
 
-    let _ = node.tools().upload(&everyday::folder().join("many-tracks.mkv"), &[]);
+    let _ = node.tools().upload(&generated::everyday().join("many-tracks.mkv"), &[]);
     let short = node.tools().upload(&Clip::Short.path(), &[]).id;
     assert_eq!(runs(), 3, "for its version, and for each file");
 

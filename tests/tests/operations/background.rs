@@ -8,6 +8,7 @@ use vs_tests::{
     claim::free_port,
     media::Clip,
     program::{self, Output},
+    skip,
 };
 
 /// A user's machine. Its daemon is stopped when this is dropped.
@@ -177,9 +178,7 @@ fn the_printed_line_joins_a_node_in_another_network_namespace() {
 
     let machine = Machine::new();
     if machine.run(&format!("{ISOLATED} ip link add first type veth peer name second")).code != 0 {
-        return eprintln!(
-            "skipped: network namespaces are not allowed, or iproute2 is not installed"
-        );
+        return skip("network namespaces are not allowed, or iproute2 is not installed");
     }
 
     fs::write(machine.tools.home().join("story"), TWO_MACHINES).expect("it is written");

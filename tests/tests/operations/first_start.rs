@@ -7,7 +7,7 @@ use nix::sys::signal::Signal;
 use vs_tests::{
     Dev, FirstStart, Node, Tools,
     media::{Clip, numbered},
-    process, program, repo,
+    process, program, repo, skip,
     storage::Video,
     wait::{TIMEOUT, wait_for, wait_for_none},
 };
@@ -124,7 +124,7 @@ fn all_mistakes_of_a_configuration_are_named_and_a_tilde_is_the_home() {
 #[test]
 fn root_leaves_no_files_of_its_own_to_the_service() {
     if !nix::unistd::geteuid().is_root() {
-        return eprintln!("skipped: not run as root");
+        return skip("not run as root");
     }
 
     let mut node = Node::start(&[]);

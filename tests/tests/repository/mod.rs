@@ -11,4 +11,5 @@ mod mutants;
 mod packages;
 mod rocksdb_build;
 mod scratch;
+mod test_lists;
 mod tidy;

@@ -46,7 +46,6 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("vs-drift", &["vs-tests", "vsd", "vsctl", "vsplay"]),
     ("vs-bench", &["vsd-cluster", "vsd-core-media"]),
     ("vs-sim", &["vsd-core-media", "vsplay-core"]),
-    ("vs-test-runner", &[]),
 ];
 /// The one dependency that points up. The random tests of the state machine also check the catalog, and cargo allows
 /// such a cycle only for tests.

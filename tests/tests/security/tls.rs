@@ -31,6 +31,7 @@ use vs_tests::{
     program::{self, vsd},
     repo,
     secured::{Issued, Library, PASSWORD, Tunnel, log_in, secure, token_of},
+    skip,
     storage::{Video, await_healthy},
     wait::{TIMEOUT, wait_for},
 };
@@ -527,7 +528,7 @@ fn shifted_clock(offset: &str) -> Option<[String; 3]> {
 #[test]
 fn a_wrong_clock_is_explained_to_clients_and_does_not_split_the_cluster() {
     let (Some(ahead), Some(behind)) = (shifted_clock("+1500d"), shifted_clock("-1500d")) else {
-        eprintln!("skipped: faketime is not installed");
+        skip("faketime is not installed");
         return;
     };
     let mut cluster = Cluster::start(3, &[]);

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use vs_tests::{Node, Tools, media::Clip, program, repo, screen::Screen, wait::wait_for};
+use vs_tests::{Node, Tools, media::Clip, program, repo, screen::Screen, skip, wait::wait_for};
 
 const TITLES: [&str; 4] =
     ["Algebra", "Linear Algebra", "Ana's \"day\": 1!", "Cost $(touch run) `id` a\\b"];
@@ -66,7 +66,7 @@ fn a_tab_is_silent_without_a_daemon() {
 fn type_cases(tools: &Tools, start: &str, setup: &str) {
     let shell = start.split(' ').next().unwrap_or_default();
     if program::run(program::bare("which").arg(shell)).code != 0 {
-        return eprintln!("skipped: {shell} is not installed");
+        return skip(&format!("{shell} is not installed"));
     }
 
     let scripts = repo::root().join("completions");

@@ -20,6 +20,8 @@ use nix::{
 use tempfile::TempDir;
 use vs_core::sync::{read_lock, write_lock};
 
+use crate::skip::skip;
+
 pub(crate) const WAIT_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Tests that measure time hold it alone.
@@ -43,8 +45,8 @@ impl Machine {
         machine
     }
 
-    /// Waits until no other test of this process runs. `make test` gives each test a process, so a
-    /// test that calls this must also be listed under `alone` in `tests/runner/schedule.toml`.
+    /// Waits until no other test of this process runs. nextest gives each test a process, so a
+    /// test that calls this must also be listed in `.config/nextest.toml`.
     pub(crate) fn alone(&mut self) -> RwLockWriteGuard<'static, ()> {
         self.shared = None;
         write_lock(&CORES)
@@ -101,7 +103,7 @@ pub(crate) fn find_tool(name: &str) -> Option<PathBuf> {
 
 pub(crate) fn has_tools(names: &[&str]) -> bool {
     let missing = names.iter().find(|name| find_tool(name).is_none());
-    missing.inspect(|name| eprintln!("skipped: no {name}; run `.dev/need.sh tests`")).is_none()
+    missing.inspect(|name| skip(&format!("no {name}; run `.dev/need.sh tests`"))).is_none()
 }
 
 /// Tries until it succeeds, or fails with the last error.

@@ -5,6 +5,9 @@ mod clips;
 mod fake;
 mod machine;
 mod served;
+#[expect(unreachable_pub, reason = "the file is shared with the library of the black-box tests")]
+#[path = "../../../tests/src/skip.rs"]
+mod skip;
 mod terminal;
 
 // The tests.

@@ -14,6 +14,7 @@ use crate::{
     fake::{FakeCluster, OTHER_ID, VIDEO_ID},
     machine::{Machine, Process, WAIT_TIMEOUT, has_tools, wait_until},
     served::{Served, number},
+    skip::skip,
     terminal::Terminal,
 };
 
@@ -90,7 +91,7 @@ fn sound_and_picture_are_within_40_ms() {
         return;
     }
     let Some(programs) = pulseaudio_folder() else {
-        return eprintln!("skipped: PulseAudio cannot be downloaded");
+        return skip("PulseAudio cannot be downloaded");
     };
 
     let mut fake = FakeCluster::start(clips::flash_and_beep(), 1);
