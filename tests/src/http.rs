@@ -40,7 +40,7 @@ impl Answer {
     }
 }
 
-/// `GET` of a path; `None` without an answer.
+/// `GET` of a path; `None` without a response.
 #[must_use]
 pub fn get(addr: &str, path: &str) -> Option<Answer> {
     ask(addr, "GET", path, &[], &[]).ok()
@@ -49,7 +49,7 @@ pub fn get(addr: &str, path: &str) -> Option<Answer> {
 /// Sends one request on a new connection. `Host` is the address, unless it is among the headers.
 ///
 /// # Errors
-/// When the connection breaks before the answer is complete.
+/// When the connection breaks before the response is complete.
 pub fn ask(
     addr: &str,
     method: &str,

@@ -1,7 +1,7 @@
 //! All gRPC services behind one router, with health and reflection.
 //!
 //! Each service has its adapter in the module `grpc` of its crate. A method there only unpacks its
-//! request, calls an operation of the service, and packs the answer. The gate has checked the
+//! request, calls an operation of the service, and packs the response. The gate has checked the
 //! caller's role before, by `vsd_core_state::access::routes`.
 
 use tonic::{

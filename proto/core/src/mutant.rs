@@ -107,7 +107,7 @@ mutants! {
         RefusedSliceCounted,
         /// A stripe's write quorum is its width less one, which is right only with two parity chunks.
         TwoParityChunksAssumed,
-        /// The answer of one node of a chain counts for all of them.
+        /// The response of one node of a chain counts for all of them.
         ChainAnswerShared,
         /// A node of a chain answers for the next ones as soon as it has passed the chunk on.
         ChainAckedEarly,

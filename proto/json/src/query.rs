@@ -30,7 +30,7 @@ pub struct PageToken {
     token: String,
 }
 
-/// The answer to a [`Query`].
+/// The response to a [`Query`].
 #[derive(Debug)]
 pub struct VideoPage {
     pub items: Vec<v1::Video>,

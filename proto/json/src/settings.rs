@@ -20,7 +20,7 @@ pub struct SettingRow {
     is_set: bool,
     about: String,
     unit: String,
-    /// In the answer to a change, the risks of the new value.
+    /// In the response to a change, the risks of the new value.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<String>,
 }

@@ -460,7 +460,7 @@ row! {
         asset: u64 = info.asset,
         put_requests: u64 = info.put_requests,
         get_requests: u64 = info.get_requests,
-        /// In the answer to a change, the risks of the chosen scheme.
+        /// In the response to a change, the risks of the chosen scheme.
         warnings: Vec<String> = info.warnings.clone(),
     }
 }

@@ -1,5 +1,5 @@
 //! Clients: they upload, read, play and delete videos and change the cluster through any node, and
-//! record the answers.
+//! record the responses.
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
@@ -33,7 +33,7 @@ use crate::{
     world::World,
 };
 
-/// How long a client waits for an answer.
+/// How long a client waits for a response.
 const ANSWER_MAX: Duration = Duration::from_secs(12);
 /// Shares of uploads whose original is not kept, whose hash is known in advance, and which are
 /// aborted.

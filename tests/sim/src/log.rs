@@ -197,7 +197,7 @@ impl World {
         self.has_majority(node, voters)
     }
 
-    /// A leader appends an entry. Without an answer its outcome is unknown.
+    /// A leader appends an entry. Without a response its outcome is unknown.
     pub(crate) fn submit(
         self: &Arc<Self>,
         node: NodeId,

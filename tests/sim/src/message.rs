@@ -46,7 +46,7 @@ pub enum Request {
         bytes: Bytes,
         terms: PutOptions,
     },
-    /// A PUT that is to be passed on to the `next` nodes. Its answers come back one by one.
+    /// A PUT that is to be passed on to the `next` nodes. Its responses come back one by one.
     Chain {
         to: NodeId,
         next: Vec<NodeId>,
@@ -112,7 +112,7 @@ pub enum Reply {
     Proposed(Result<Response, NotProposed>),
     Index(Option<u64>),
     Put(Result<(), Refused>),
-    /// All answers of a chain are sent.
+    /// All responses of a chain are sent.
     ChainEnded,
     Got(Result<Bytes, Refused>),
     Held(Vec<ReplicaState>),

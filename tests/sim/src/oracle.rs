@@ -1,6 +1,6 @@
 //! Records what clients were promised, and what hardware faults destroyed. No node can see it.
 //!
-//! Only an answer to a client is a promise. Without an answer the outcome is unknown: done, done
+//! Only a response to a client is a promise. Without a response the outcome is unknown: done, done
 //! later, or never.
 
 use std::{
@@ -189,7 +189,7 @@ impl Oracle {
         names == expected
     }
 
-    /// The client that changed a video got the answer.
+    /// The client that changed a video got the response.
     pub(crate) fn answered(&self, video: VideoId, order: OrderId, is_done: bool) {
         self.records().promises.answered(video, order, is_done, self.kernel.now());
     }

@@ -1,6 +1,6 @@
 //! What clients were told about videos, and what follows from it.
 //!
-//! A change takes effect once between its request and its answer. Without an answer it may take
+//! A change takes effect once between its request and its response. Without a response it may take
 //! effect at any time or never, so nothing is claimed about the video until then.
 
 use std::{collections::BTreeMap, time::Duration};

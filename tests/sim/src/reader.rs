@@ -25,11 +25,11 @@ use crate::{
     promise::Level,
 };
 
-/// Another node is asked after this long without an answer.
+/// Another node is asked after this long without a response.
 const SILENCE_MAX: Duration = Duration::from_secs(5);
 const GET_TIMEOUT: Duration = Duration::from_secs(4);
 
-/// How fresh an answer must be.
+/// How fresh a response must be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Consistency {
     Linearizable,
@@ -60,7 +60,7 @@ impl Client {
         None
     }
 
-    /// Metadata for reading a video; `None` without an answer.
+    /// Metadata for reading a video; `None` without a response.
     pub(crate) async fn video_info(
         &self,
         video: VideoId,

@@ -1,6 +1,6 @@
 //! Client sessions: numbered commands, which are sent to any node until they are answered, and are
 //! applied once (CON-3). One command at a time. Sometimes an answered command is sent again, as by
-//! a client that missed the answer.
+//! a client that missed the response.
 
 use std::time::Duration;
 
@@ -43,7 +43,7 @@ pub(crate) struct Session<'a> {
 }
 
 impl Client {
-    /// Opens a session; `None` without an answer.
+    /// Opens a session; `None` without a response.
     pub(crate) async fn session(&self) -> Option<Session<'_>> {
         let number = self.world.oracle.next_session();
         let id = ClientId(Uuid::from_u128(number.into()));

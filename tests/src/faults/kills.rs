@@ -155,7 +155,7 @@ fn upload_until_stored(tools: &Tools, file: &Path, have_kills_ended: &AtomicBool
 /// else.
 fn check_library(node: &Node, acknowledged: Vec<(String, String)>) {
     let tools = node.tools();
-    // A session whose first answer was lost is unknown to its client; it is empty and expires.
+    // A session whose first response was lost is unknown to its client; it is empty and expires.
     wait_for_none(|| {
         let mut sessions = tools.sessions(&[]);
         sessions.retain(|session| session["state"] != "receiving" || session["durable_bytes"] != 0);

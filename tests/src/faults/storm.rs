@@ -103,7 +103,7 @@ impl Library {
 /// Injects faults for at least this long, and checks what is stored afterwards.
 ///
 /// # Panics
-/// When an acknowledged video is lost, or an answer is wrong.
+/// When an acknowledged video is lost, or a response is wrong.
 pub fn survive_storm(duration: Duration) {
     let mut rng = Rng::new();
     let mut cluster =

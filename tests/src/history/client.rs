@@ -79,7 +79,7 @@ enum Call {
 /// How a call has ended, with all its repetitions.
 #[derive(Debug)]
 enum Outcome {
-    /// With the videos that the answer shows.
+    /// With the videos that the response shows.
     Done(Vec<v1::Video>),
     Conflict,
     /// A leader that could not reach the chunks of a video doubts them until its next survey, and
@@ -225,7 +225,7 @@ impl Client {
         Record { is_known, operations, ..unfinished }
     }
 
-    /// The states of the videos in an answer.
+    /// The states of the videos in a response.
     fn seen(&self, videos: &[v1::Video]) -> Vec<(usize, VideoState)> {
         let seen = videos.iter().map(|video| {
             let at = self.shared.videos.iter().position(|shared| shared.id == video.id);

@@ -5,7 +5,7 @@
 //! that changes something belongs to a client session and is repeated with its number, at any node,
 //! until its outcome is known or a time is over.
 //!
-//! The answer to a change has its revision; the rest is the video as read afterwards. That read is
+//! The response to a change has its revision; the rest is the video as read afterwards. That read is
 //! an operation of its own between call and answer, and so is each item of a list.
 
 mod client;

@@ -159,7 +159,7 @@ fn titles_are_unique(history: &[VideoOperation]) -> bool {
 }
 
 /// A history of an atomic video: each operation takes effect at a moment between call and return.
-/// One in `lost_one_in` has no answer; it took effect before the client gave up, or takes effect
+/// One in `lost_one_in` has no response; it took effect before the client gave up, or takes effect
 /// long after, or never.
 fn atomic_history(rng: &mut Rng, operations: usize, lost_one_in: u64) -> Vec<VideoOperation> {
     let mut now = state(false, 0, 1);
@@ -194,7 +194,7 @@ fn atomic_history(rng: &mut Rng, operations: usize, lost_one_in: u64) -> Vec<Vid
         clocks[client] = returned;
     }
 
-    // The answers come from applying the operations in the order in which they take effect.
+    // The responses come from applying the operations in the order in which they take effect.
     effects.sort_unstable();
     for (_, at) in effects {
         let (operation, is_lost) = &mut history[at];

@@ -5,7 +5,7 @@
 //!   one;
 //! - delete: moves the video to the trash, or changes nothing;
 //! - every change, and nothing else, increments the revision;
-//! - the answer to a change has the revision after it, and the other fields as read somewhat later.
+//! - the response to a change has the revision after it, and the other fields as read somewhat later.
 //!
 //! A history uses each title only once, so a read shows which rename it saw.
 

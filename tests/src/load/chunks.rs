@@ -1,6 +1,6 @@
 //! Clients that put chunks over HTTP while the node is killed and restarted (DUR-1, INT-1).
 //!
-//! A put without an answer may be stored or not, so it is repeated until it is acknowledged. From
+//! A put without a response may be stored or not, so it is repeated until it is acknowledged. From
 //! then on the chunk must be there, unchanged. Chunks are generated from seeds, so their bytes need
 //! not be kept.
 

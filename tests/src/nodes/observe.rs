@@ -14,7 +14,7 @@ use crate::{tools::Tools, wait::TIMEOUT};
 /// How long a node has to answer a request for its status. Frozen nodes do not answer.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// What `vsctl cluster status --stale` prints; `None` without an answer.
+/// What `vsctl cluster status --stale` prints; `None` without a response.
 pub(super) fn cluster_status(tools: &Tools) -> Option<Value> {
     if tools.is_logged_in() {
         return ask_vsctl(
@@ -28,7 +28,7 @@ pub(super) fn cluster_status(tools: &Tools) -> Option<Value> {
     Some(json!(ClusterRow::new(&status.cluster.unwrap_or_default())))
 }
 
-/// The rows of `vsctl node ls --stale`, without their latency; `None` without an answer.
+/// The rows of `vsctl node ls --stale`, without their latency; `None` without a response.
 pub(super) fn nodes(tools: &Tools) -> Option<Vec<Value>> {
     if tools.is_logged_in() {
         return ask_vsctl(tools, &["node", "ls"])?["items"].as_array().cloned();

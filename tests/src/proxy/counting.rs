@@ -13,7 +13,7 @@ use crate::wait::wait_for;
 
 /// The first bytes of every HTTP/2 connection, and so of every gRPC one.
 const HTTP2_PREFACE: &[u8] = b"PRI * HTTP/2.0";
-/// A longer piece of an answer ends in its body.
+/// A longer piece of a response ends in its body.
 const HTTP_HEAD_BYTES_MAX: usize = 4_096;
 
 /// A counting TCP proxy; ends when dropped.
@@ -31,7 +31,7 @@ struct Counters {
     is_cut: AtomicBool,
     /// Whether a cut holds bytes back, instead of closing connections.
     freezes: AtomicBool,
-    /// A bit is flipped in the next long piece of an answer of HTTP/1.
+    /// A bit is flipped in the next long piece of a response of HTTP/1.
     damages_next_chunk: AtomicBool,
 }
 

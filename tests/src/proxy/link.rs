@@ -12,7 +12,7 @@ use super::tcp::{Access, Policy, TcpProxy};
 /// case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cut {
-    /// No answer, as when packets are lost.
+    /// No response, as when packets are lost.
     Silent,
     /// Refused connections, as by a firewall.
     Refused,
@@ -58,7 +58,7 @@ impl Link {
         self.0.set_target(target);
     }
 
-    /// Stops everything from this sender, and every answer to it.
+    /// Stops everything from this sender, and every response to it.
     pub fn cut(&self, sender: IpAddr, how: Cut) {
         lock(&self.0.policy().0).insert(sender, how);
     }
@@ -84,7 +84,7 @@ mod tests {
         thread,
     };
 
-    /// Longer than an answer takes on an open connection.
+    /// Longer than a response takes on an open connection.
     const FROZEN_FOR: Duration = Duration::from_millis(300);
 
     /// A server that sends every byte back.

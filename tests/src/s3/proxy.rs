@@ -28,7 +28,7 @@ pub enum Mode {
     TakesAtMost(usize),
     /// Answers as a store does whose clock is years off.
     WrongClock,
-    /// Breaks off its answers for the objects with this in their keys, as MinIO does when a bit has
+    /// Breaks off its responses for the objects with this in their keys, as MinIO does when a bit has
     /// flipped on its disk.
     CutsOff(&'static str),
     /// Answers for those as a store does that has moved them to an archive.

@@ -1,4 +1,4 @@
-//! A client of the port for Jellyfin's apps. It checks the fields of every answer that it gets.
+//! A client of the port for Jellyfin's apps. It checks the fields of every response that it gets.
 
 use serde_json::{Value, json};
 use vs_tests::{

@@ -1,4 +1,4 @@
-//! The fields without which Jellyfin's Kotlin SDK refuses a whole answer. They are those of its
+//! The fields without which Jellyfin's Kotlin SDK refuses a whole response. They are those of its
 //! releases 1.7.1 and 1.8.12, and of its main branch in August 2026. Other clients also need `Path`, `ProviderIds` and
 //! `PlayState`.
 
@@ -40,7 +40,7 @@ const SYSTEM: &str = "HasPendingRestart IsShuttingDown SupportsLibraryMonitor We
 /// The fields that the SDK parses as UUIDs.
 const IDS: &str = "Id ItemId UserId ParentId SeriesId SeasonId ParentBackdropItemId";
 
-/// Checks the answer to a request, and all objects in it.
+/// Checks the response to a request, and all objects in it.
 pub(super) fn assert_complete(url: &str, answer: &Value) {
     let path = url.split('?').next().unwrap_or_default().to_lowercase();
     let segments: Vec<_> = path.split('/').skip(1).collect();

@@ -31,7 +31,7 @@ impl Socket {
         )
         .expect("it is sent");
 
-        // The key and its answer are the example of RFC 6455.
+        // The key and its response are the example of RFC 6455.
         let mut reader = BufReader::new(stream);
         let head: String =
             reader.by_ref().lines().map_while(Result::ok).take_while(|it| !it.is_empty()).collect();

@@ -32,7 +32,7 @@ fn a_webhook_is_signed_retried_paused_replayed_and_overtaken() {
     let tools = node.tools();
     let rename = |title: &str| must(tools, &format!("rename @last {title}"));
 
-    // This sink never gets an answer, and must hold up nothing.
+    // This sink never gets a response, and must hold up nothing.
     let silent = TcpListener::bind("127.0.0.1:0").expect("a port is free");
     add_webhook(tools, &format!("a-silent http://{}", silent.local_addr().expect("it is bound")));
 

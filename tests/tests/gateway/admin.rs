@@ -17,7 +17,7 @@ use vs_tests::{
 
 use super::http::{assert_conforms, routes};
 
-/// An admin's client, which compares each answer with the OpenAPI file.
+/// An admin's client, which compares each response with the OpenAPI file.
 struct Api {
     tunnel: Tunnel,
     bearer: String,

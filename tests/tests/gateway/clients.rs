@@ -66,7 +66,7 @@ fn a_form_takes_its_file_under_any_name_and_its_fields_in_any_order() {
     let began = Instant::now();
     let session =
         post(&["tags=year=2024", &file, "title=Late", "private=No", "redundancy=replicate:2"]);
-    // Only an answer that has waited as long as it may comes before the video.
+    // Only a response that has waited as long as it may comes before the video.
     if began.elapsed().as_secs() < 25 {
         let id = session["video_id"].as_str().expect("the answer names the video");
         node.tools().vsplay(&[id, "--headless", "--no-clock"]).ok();

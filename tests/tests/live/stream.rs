@@ -25,7 +25,7 @@ pub(crate) struct Stream {
     pub(crate) id: String,
     pub(crate) key: String,
     pub(crate) rtmp_url: String,
-    /// How many nodes the first answer has named for RTMP.
+    /// How many nodes the first response has named for RTMP.
     pub(super) servers_at_first: usize,
     tools: Tools,
 }

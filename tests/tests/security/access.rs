@@ -120,7 +120,7 @@ fn line_of(route: &str) -> Option<(&'static str, String)> {
     Some((line, need.to_string()))
 }
 
-/// Calls an RPC of any kind with one empty message, and waits for the head of the answer.
+/// Calls an RPC of any kind with one empty message, and waits for the head of the response.
 fn call(tunnel: &Tunnel, addr: &str, rpc: &str, token: Option<&str>) -> Result<(), Status> {
     tunnel.block_on(async {
         let endpoint =
@@ -657,7 +657,7 @@ fn a_link_gives_one_video_until_it_ends() {
     assert_eq!(get(&with_file, "/stream").status, 401);
 }
 
-/// The `name=value` of the cookie that an answer sets.
+/// The `name=value` of the cookie that a response sets.
 #[track_caller]
 fn cookie_of(answer: &Answer) -> &str {
     answer

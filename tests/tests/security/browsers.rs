@@ -15,7 +15,7 @@ use vs_tests::{
 };
 
 const NAME: &str = "videos.example.org";
-/// Longer than a ping and the wait for its answer, as nodes use them among themselves.
+/// Longer than a ping and the wait for its response, as nodes use them among themselves.
 const PAUSE: Duration = Duration::from_secs(28);
 
 /// Checks the certificate, and finds the node by the name in `gateway.url`.
@@ -69,7 +69,7 @@ fn curl_gets_the_refusal_of_a_request_whose_body_is_still_on_its_way() {
     let library = Library::start(&[&format!("gateway.url=https://{NAME}")]);
     let url = format!("https://{NAME}/nodes");
 
-    // Whether the answer overtakes the body is a matter of chance, of about one in two.
+    // Whether the response overtakes the body is a matter of chance, of about one in two.
     for _ in 0..12 {
         let answer = run(curl(&library).args(["--no-fail", "--json", "{}", &url])).ok().json();
         assert_eq!(answer["status"], 401, "{answer}");

@@ -161,7 +161,7 @@ fn giving_a_video_away_names_the_links_that_stop() {
     assert_eq!(ana.items(&["share", "ls"])[0]["state"], "valid");
 }
 
-/// curl loses an answer that is followed by a reset while it still sends.
+/// curl loses a response that is followed by a reset while it still sends.
 #[test]
 fn a_refused_upload_is_answered_while_its_bytes_still_arrive() {
     let library = Library::start(&[]);

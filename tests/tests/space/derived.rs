@@ -38,7 +38,7 @@ fn chunk_bytes(node: &Node) -> f64 {
     node.metrics()["vsd_chunk_bytes"]
 }
 
-/// The answer to a request for a range of the original.
+/// The response to a request for a range of the original.
 fn get_range(node: &Node, video: &Video, start: usize, length: usize) -> Option<http::Answer> {
     let range = format!("bytes={start}-{}", start + length - 1);
     let path = format!("/videos/{}/stream", video.id);

@@ -129,7 +129,7 @@ pub async fn fetch_nodes(context: &Context) -> Result<Vec<v1::NodeInfo>, Failure
     Ok(context.query(request, rpc!(admin.list_nodes)).await?.items)
 }
 
-/// The sum of the answers to these requests.
+/// The sum of the responses to these requests.
 pub async fn fetch_audiences(
     requests: Vec<v1::GetAudiencesRequest>,
     context: &Context,

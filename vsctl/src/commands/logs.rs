@@ -138,9 +138,9 @@ impl LineRow {
 struct Source {
     node: Option<u64>,
     client: FailoverClient,
-    /// The sequence number of the last line that was read. `None` before the first answer.
+    /// The sequence number of the last line that was read. `None` before the first response.
     after: Option<u64>,
-    /// The time and the message of each incident of the last answer. `None` for programs, whose lines all have a `seq`.
+    /// The time and the message of each incident of the last response. `None` for programs, whose lines all have a `seq`.
     known_incidents: Option<BTreeSet<(u64, String)>>,
     /// Whether the last request failed.
     is_silent: bool,

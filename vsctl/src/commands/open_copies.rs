@@ -56,7 +56,7 @@ pub(super) async fn print_for_private(video: &v1::Video, app: &App) {
         return;
     }
 
-    // Only those who may change the video get an answer.
+    // Only those who may change the video get a response.
     for copy in list(&video.id, app).await.unwrap_or_default() {
         app.ui.message(&format!("! {}", sanitize(&copy.what)));
         if !copy.remedy.is_empty() {

@@ -1,4 +1,4 @@
-//! Raft members, and their answers to snapshots, comparisons and leadership transfers.
+//! Raft members, and their responses to snapshots, comparisons and leadership transfers.
 
 use serde_json::Value;
 use vs_client::cli::OutputFormat;

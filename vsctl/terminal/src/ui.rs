@@ -57,7 +57,7 @@ pub(crate) async fn read_answer(prompt: &str) -> String {
     let _ = write!(io::stderr(), "{} ", wrap(prompt, terminal_columns(io::stderr())));
     let _ = io::stderr().flush();
 
-    // The answer is read on its own thread, so that Ctrl-C still works.
+    // The response is read on its own thread, so that Ctrl-C still works.
     let read = tokio::task::spawn_blocking(|| {
         let mut answer = String::new();
         let _ = io::stdin().lock().read_line(&mut answer);

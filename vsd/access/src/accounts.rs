@@ -137,7 +137,7 @@ impl AccessService {
             return Ok(v1::Account { name, ..Default::default() });
         };
         let mut answer = to_wire(&account, &state.view().groups()?);
-        // Whoever knew the old password may have made links, so the answer lists the open ones.
+        // Whoever knew the old password may have made links, so the response lists the open ones.
         if sets_password {
             answer.open_links = open_links_of(&state.view(), account.id)?;
         }

@@ -9,7 +9,7 @@
 //!    video that the caller may not see as missing, by the rules of
 //!    [`vsd_core_state::access::caller::Caller`].
 //!
-//! The gate marks the answer to a token as private for caches, and breaks off its body if the token
+//! The gate marks the response to a token as private for caches, and breaks off its body if the token
 //! is revoked meanwhile.
 
 pub mod accounts;

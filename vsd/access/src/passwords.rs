@@ -122,7 +122,7 @@ impl Passwords {
         let verdict = hashing(move || match stored {
             Some(stored) => Argon2::default().verify_password(password.as_bytes(), &stored).is_ok(),
             None => {
-                // The time of the answer must not reveal that there is no password to compare.
+                // The time of the response must not reveal that there is no password to compare.
                 std::hint::black_box(salted_hash(&password));
                 false
             }

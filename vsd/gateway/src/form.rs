@@ -59,7 +59,7 @@ const TEXT_FIELDS: [&str; 10] = [
 const FIELD_BYTES_MAX: usize = 64 << 10;
 /// The most that the parser of a form may hold. It holds all that it has not understood.
 const HELD_BYTES_MAX: usize = 16 * APPEND_BYTES_MAX;
-/// How long the answer waits for the video. Many clients give up after 30 s, and proxies after 60.
+/// How long the response waits for the video. Many clients give up after 30 s, and proxies after 60.
 const OUTCOME_WAIT_MAX: Duration = Duration::from_secs(25);
 
 /// The bytes of a file, for the OpenAPI file.

@@ -1,4 +1,4 @@
-//! Keeps other web sites away from the library, and sets the headers that every answer has.
+//! Keeps other web sites away from the library, and sets the headers that every response has.
 //!
 //! A site can point its own name at this node (DNS rebinding), so `Host` must be a name that no
 //! stranger controls. It can also send requests from its own origin, which may be an IP address, so
@@ -48,7 +48,7 @@ const CORS_HEADERS: [(&str, &str); 3] = [
     ("access-control-expose-headers", "*"),
 ];
 
-/// The headers for an asset, and for an answer below a link. A Chromecast or the page of another site may read below
+/// The headers for an asset, and for a response below a link. A Chromecast or the page of another site may read below
 /// a link, and do nothing else.
 const LINK_CORS_HEADERS: [(&str, &str); 5] = [
     ("access-control-allow-origin", "*"),
@@ -58,7 +58,7 @@ const LINK_CORS_HEADERS: [(&str, &str); 5] = [
     ("cross-origin-resource-policy", "cross-origin"),
 ];
 
-/// The sites whose pages may read an answer.
+/// The sites whose pages may read a response.
 enum Readers {
     ThisSite,
     Origin(HeaderValue),
@@ -89,7 +89,7 @@ impl AllowedNames {
         }
     }
 
-    /// Refuses a request of another site, or says whose pages may read its answer.
+    /// Refuses a request of another site, or says whose pages may read its response.
     fn check(&self, call: &Call, request: &Request) -> Result<Readers, Failure> {
         // With accounts, a site that points its name here gets nothing, because it has no cookie.
         let has_accounts = !matches!(call.caller, Caller::AuthDisabled);

@@ -1,7 +1,7 @@
 //! oEmbed: tells a blog or a learning platform how to show the player of an address that was pasted into it.
 //!
-//! Invariant: the answer says only what the address itself shows to anybody who has it. Who asks does not
-//! count, since the answer is for a public page.
+//! Invariant: the response says only what the address itself shows to anybody who has it. Who asks does not
+//! count, since the response is for a public page.
 
 use axum::{
     extract::State,
@@ -42,7 +42,7 @@ pub(crate) struct OembedParams {
     format: Option<String>,
 }
 
-/// An answer of oEmbed 1.0.
+/// A response of oEmbed 1.0.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct Embedding {
     version: &'static str,

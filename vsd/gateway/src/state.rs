@@ -297,7 +297,7 @@ impl Gateway {
     }
 
     /// A body of this length, which counts as served of `media`. A failure of its first chunk is
-    /// still an answer; a later one breaks the connection.
+    /// still a response; a later one breaks the connection.
     pub async fn send(
         &self,
         media: &Media,

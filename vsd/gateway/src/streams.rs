@@ -227,7 +227,7 @@ struct TrackRequest<'a> {
 }
 
 impl TrackRequest<'_> {
-    /// The answer with the file, or `None` if `media` has no such track in this version.
+    /// The response with the file, or `None` if `media` has no such track in this version.
     async fn answer(&self, media: &Arc<Media>) -> Result<Option<Response>, Failure> {
         let Ok(presentation) = media.playable() else { return Ok(None) };
         let is_meant = |track: &&Track| {

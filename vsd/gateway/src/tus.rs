@@ -70,7 +70,7 @@ pub fn normalize(request: &mut Request) {
     }
 }
 
-/// The middleware of the routes of tus: refuses other versions, and names ours in every answer.
+/// The middleware of the routes of tus: refuses other versions, and names ours in every response.
 pub(crate) async fn check_version(request: Request, next: Next) -> Response {
     let has_version = header_text(request.headers(), RESUMABLE.name) == Some(VERSION);
     let response = if has_version || request.method() == Method::OPTIONS {

@@ -42,7 +42,7 @@ pub const PASSWORD_LOGIN: &str = "POST /Users/AuthenticateByName";
 const PICTURES: Access = Access::TokenOrKey(Purpose::Pictures);
 const MEDIA: Access = Access::TokenOrKey(Purpose::Media);
 
-/// This port has no pages and takes no cookies, and no page of another site may read its answers.
+/// This port has no pages and takes no cookies, and no page of another site may read its responses.
 const DEFAULT_HEADERS: [(&str, &str); 3] = [
     ("cache-control", "no-store"),
     ("content-security-policy", "default-src 'none'; frame-ancestors 'none'"),

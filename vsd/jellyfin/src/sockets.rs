@@ -107,7 +107,7 @@ struct Socket {
 pub(crate) struct Sockets(Mutex<Vec<Socket>>);
 
 impl Sockets {
-    /// Serves a socket as soon as the answer to its request is sent.
+    /// Serves a socket as soon as the response to its request is sent.
     pub(crate) fn accept(&self, meta: Meta, app: App, upgrade: OnUpgrade) -> Result<(), Failure> {
         let mut open = self.open();
         let of_account = open.iter().filter(|socket| socket.app.account == app.account).count();

@@ -40,7 +40,7 @@ impl LogClient {
     /// Proposes a command to the leader; returns once it is durable on a quorum and applied.
     ///
     /// # Errors
-    /// When there is no answer, or the command is refused.
+    /// When there is no response, or the command is refused.
     pub async fn propose(&self, leader: NodeId, command: Command) -> Result<Response, Failure> {
         let request =
             ProposeRequest { kept: codec::encode(&ForwardedCommand { client: None, command }) };

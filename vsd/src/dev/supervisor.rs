@@ -113,7 +113,7 @@ pub(crate) fn supervise(
     }
 }
 
-/// Answers a lab. A lab that has gone needs no answer.
+/// Answers a lab. A lab that has gone needs no response.
 fn handle_request(ask: SupervisorRequest, nodes: &mut Vec<DevNode>, layout: &NodeLayout) {
     match ask {
         SupervisorRequest::List(answer) => {

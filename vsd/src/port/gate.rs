@@ -46,7 +46,7 @@ use super::{
     traced,
 };
 
-/// How long the answer to a change waits for its entry in the audit log.
+/// How long the response to a change waits for its entry in the audit log.
 const AUDIT_WAIT: Duration = Duration::from_secs(1);
 
 /// What is served once the node is ready.
@@ -248,7 +248,7 @@ fn error_of(response: &Response) -> Option<ErrorCode> {
     (status.code() != tonic::Code::Ok).then(|| failure_from_status(&status).code)
 }
 
-/// Marks an answer as private, because a shared cache would give it to anybody.
+/// Marks a response as private, because a shared cache would give it to anybody.
 fn keep_from_shared_caches(response: &mut Response) {
     let caching = match header_text(response.headers(), header::CACHE_CONTROL) {
         Some(CACHE_FOR_EVER) => "private, max-age=31536000, immutable",

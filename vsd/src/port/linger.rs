@@ -19,7 +19,7 @@ use futures::StreamExt;
 use hyper::body::{Frame, SizeHint};
 
 /// The most that is read of a body that its handler has dropped. A client stops sending when it
-/// sees the answer, so only what is on its way has to be read.
+/// sees the response, so only what is on its way has to be read.
 const LINGER_BYTES_MAX: usize = 16 << 20;
 const LINGER_TIME_MAX: Duration = Duration::from_secs(5);
 

@@ -1,4 +1,4 @@
-//! Counts how requests end and how long their answers take to begin.
+//! Counts how requests end and how long their responses take to begin.
 
 use std::{collections::BTreeMap, sync::Mutex, time::Duration};
 

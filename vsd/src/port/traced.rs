@@ -1,4 +1,4 @@
-//! The span of one request, which lasts until its answer is sent.
+//! The span of one request, which lasts until its response is sent.
 
 use std::{
     mem,

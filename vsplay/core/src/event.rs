@@ -150,7 +150,7 @@ pub enum Event {
     },
     /// The placement was refreshed.
     Placement(Placement),
-    /// The answer to [`Effect::ReloadPlacement`]; none when there is nothing newer.
+    /// The response to [`Effect::ReloadPlacement`]; none when there is nothing newer.
     PlacementReloaded(Option<Box<Placement>>),
     Pause,
     Resume,

@@ -35,7 +35,7 @@ pub struct NodeStats {
     outcomes: VecDeque<bool>,
     /// Whether the node's latest failure was a missing or corrupt chunk. Such a node still responds, so a ping proves nothing.
     answers_wrongly: bool,
-    /// When the oldest ping without an answer was sent.
+    /// When the oldest ping without a response was sent.
     silent_since: Option<Duration>,
     pub(crate) is_excluded_by_user: bool,
     excluded_until: Option<Duration>,

@@ -49,7 +49,7 @@ impl Player {
         }
     }
 
-    /// While this process is suspended or gets no processor time, the answers of nodes wait unread
+    /// While this process is suspended or gets no processor time, the responses of nodes wait unread
     /// in its sockets. That time must not count against the nodes, or a busy machine would cancel
     /// every fetch just before it reads it.
     fn discount_own_pause(&mut self, now: Duration) {

@@ -147,7 +147,7 @@ impl Edit {
         Ok(Some(cluster.query(ANSWER_TIMEOUT, edit, rpc!(meta.edit_video)).await?.value))
     }
 
-    /// `edited` is missing if the answer was lost, and what was asked for then stands in for it.
+    /// `edited` is missing if the response was lost, and what was asked for then stands in for it.
     fn undo_for(&self, before: &v1::Video, edited: Option<&v1::Video>) -> Undo {
         let (detail, asked) = match self {
             Self::Rename(title) => (Detail::Title, Some(title.clone())),

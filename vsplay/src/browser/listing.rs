@@ -70,7 +70,7 @@ impl Anchor {
 pub(super) struct Listing {
     pub(super) place: Place,
     pub(super) order: Order,
-    /// `None` until the first answer.
+    /// `None` until the first response.
     pub(super) loaded: Option<Rows>,
     pub(super) freshness: Freshness,
     pub(super) cursor: usize,

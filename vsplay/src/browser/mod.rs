@@ -52,7 +52,7 @@ use row::{Place, Row, RowId};
 use state::{Mode, Request, State};
 use undo::History;
 
-/// The list is loaded again this long after its last answer. Positions are no events, so only this also
+/// The list is loaded again this long after its last response. Positions are no events, so only this also
 /// shows what was watched elsewhere.
 const REFRESH_PAUSE_MIN: Duration = Duration::from_secs(2);
 const REFRESH_PAUSE_MAX: Duration = Duration::from_secs(30);

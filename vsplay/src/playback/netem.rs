@@ -63,7 +63,7 @@ impl LinkProxy for Links {
     }
 }
 
-/// Forwards one connection. A request is delayed by the whole round trip, and its answer by the
+/// Forwards one connection. A request is delayed by the whole round trip, and its response by the
 /// time that the bandwidth requires.
 async fn shape(
     link: &Mutex<(Link, Instant)>,

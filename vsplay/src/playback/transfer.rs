@@ -67,7 +67,7 @@ pub(crate) enum EngineEvent {
     OutputFailed(WriteError),
     /// A refreshed manifest.
     Refreshed(Arc<VideoManifest>),
-    /// The answer to a reload; none when there is nothing newer.
+    /// The response to a reload; none when there is nothing newer.
     Reloaded(Option<Arc<VideoManifest>>),
 }
 

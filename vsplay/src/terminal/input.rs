@@ -7,7 +7,7 @@ use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Token {
     Key(KeyEvent),
-    /// The answer to a status request.
+    /// The response to a status request.
     Ready,
     /// The device attributes list sixel graphics.
     HasSixel,

@@ -2,7 +2,7 @@
 //!
 //! Buffers on the way, such as those of ssh, can hold seconds of output, and the response to a key
 //! would wait behind it. So each write ends with a status request, and the next write waits for any
-//! answer that is overdue. The answers also measure the speed of the connection.
+//! answer that is overdue. The responses also measure the speed of the connection.
 //!
 //! Invariant: the terminal is restored when its [`Terminal`] is dropped, and on a panic of any
 //! thread.
@@ -40,7 +40,7 @@ const BEGIN_UPDATE: &[u8] = b"\x1b[?2026h";
 const END_UPDATE: &[u8] = b"\x1b[?2026l";
 const FIRST_ANSWER_TIMEOUT: Duration = Duration::from_millis(150);
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
-/// With a shorter round trip, each write simply waits for its answer.
+/// With a shorter round trip, each write simply waits for its response.
 const ROUND_TRIP_MIN: Duration = Duration::from_millis(5);
 /// How long the exit waits for a terminal that accepts no output.
 const RESTORE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -205,7 +205,7 @@ impl Line {
     /// Writes one update of the screen, and returns when the next would not have to queue behind
     /// it.
     pub(crate) fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
-        // Collect the answers that have arrived since the last write.
+        // Collect the responses that have arrived since the last write.
         while self.wait_for_answer(Duration::ZERO) {}
 
         let began = Instant::now();

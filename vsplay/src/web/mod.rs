@@ -58,7 +58,7 @@ impl Request {
         self.control.as_ref()
     }
 
-    /// Sends the answer. `done` is the result of carrying out the request's control.
+    /// Sends the response. `done` is the result of carrying out the request's control.
     pub(crate) fn answer(self, done: Result<(), Failure>, engine: &Engine, monitor: &Monitor) {
         // The client may have gone away.
         let _ = self.reply.send(done.map(|()| (self.view)(engine, monitor)));
@@ -126,7 +126,7 @@ async fn control(State(player): State<mpsc::Sender<Request>>, body: Bytes) -> Re
     }
 }
 
-/// Passes a request to the loop of the playback, and waits for the answer.
+/// Passes a request to the loop of the playback, and waits for the response.
 async fn ask(player: mpsc::Sender<Request>, control: Option<Control>, view: View) -> Response {
     let (reply, answer) = oneshot::channel();
 

@@ -268,7 +268,7 @@ impl ChunkClient {
         })
     }
 
-    /// Asks for a chunk, and again while its disk spins up. Returns the answer and when it was asked for.
+    /// Asks for a chunk, and again while its disk spins up. Returns the response and when it was asked for.
     async fn send_get(
         &self,
         addr: &str,

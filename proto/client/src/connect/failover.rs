@@ -308,7 +308,7 @@ impl CallFailures {
     }
 
     fn unreachable(&mut self, failure: Failure) {
-        // Keep an earlier answer: it explains more than that other nodes cannot be reached.
+        // Keep an earlier response: it explains more than that other nodes cannot be reached.
         self.keep_unless(failure, |earlier| earlier != ErrorCode::Unreachable);
     }
 

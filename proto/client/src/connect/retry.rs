@@ -20,7 +20,7 @@ pub enum CallError {
     Answered(ErrorCode),
     /// The connection broke, or there was none.
     Disconnected,
-    /// No answer in time: the node may be frozen.
+    /// No response in time: the node may be frozen.
     TimedOut,
 }
 
@@ -97,7 +97,7 @@ impl RetryState {
         self.endpoints.iter().any(|endpoint| endpoint.addr != addr)
     }
 
-    /// After a call to `addr` failed. `leader` is the address in the answer, if any; `jitter` is
+    /// After a call to `addr` failed. `leader` is the address in the response, if any; `jitter` is
     /// random, from 0 to 1.
     pub fn on_failure(
         &mut self,
@@ -112,7 +112,7 @@ impl RetryState {
             return RetryAction::GiveUp;
         }
 
-        // Go to the leader that the answer names, unless it has failed in this round too.
+        // Go to the leader that the response names, unless it has failed in this round too.
         if let Some(leader) = leader.filter(|leader| *leader != addr)
             && self.endpoint(leader).last_error.is_none()
         {

@@ -64,7 +64,7 @@ impl ClientSession {
         call: PreparedCall,
     ) -> BoxFuture<'_, Result<CallResponse<AnyResponse>, Failure>> {
         Box::pin(async move {
-            // The lock is held until the answer, because the cluster remembers only the answer to
+            // The lock is held until the response, because the cluster remembers only the response to
             // the last number.
             let mut last = self.last_seq.lock().await;
             let previous = match *last {

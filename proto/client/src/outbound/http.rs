@@ -29,7 +29,7 @@ const KEPT_CONNECTIONS_MAX: usize = 8;
 
 type RequestBody = BoxBody<Bytes, Infallible>;
 
-/// Why [`HttpClient::exchange`] has no answer. Each caller words this for its own server.
+/// Why [`HttpClient::exchange`] has no response. Each caller words this for its own server.
 #[derive(Debug)]
 pub enum ExchangeError {
     /// The server cannot be reached, or sends no HTTP.
@@ -63,7 +63,7 @@ impl HttpClient {
         Ok(Self { server, host_header, client })
     }
 
-    /// Sends a request whose URI is a path, and reads the whole answer within `time_limit`.
+    /// Sends a request whose URI is a path, and reads the whole response within `time_limit`.
     ///
     /// # Errors
     /// When no complete answer of at most `bytes_max` comes in time. No status is an error.

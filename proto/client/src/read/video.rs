@@ -249,7 +249,7 @@ impl VideoManifest {
     /// Part `no` of a track, checked against its hash in the manifest.
     ///
     /// # Errors
-    /// The server's; `Integrity` when the answer is not that part.
+    /// The server's; `Integrity` when the response is not that part.
     #[inline(never)]
     pub fn part<'a>(&'a self, track: &'a Track, no: u32) -> BoxFuture<'a, Result<Part, Failure>> {
         Box::pin(async move {

@@ -130,7 +130,7 @@ impl Bucket {
         self.s3.copy(&self.path(from)?, &self.path(to)?).await.map_err(unwrapped)
     }
 
-    /// The answer to a request that `object_store` has no call for. `target` follows the bucket in
+    /// The response to a request that `object_store` has no call for. `target` follows the bucket in
     /// the URL.
     pub(super) async fn get_xml(&self, target: &str) -> Result<String, StoreError> {
         let keys = self.s3.credentials().get_credential().await.map_err(unwrapped)?;

@@ -1,4 +1,4 @@
-//! Carries the requests of `object_store` over our own connections. It reads each answer whole, so
+//! Carries the requests of `object_store` over our own connections. It reads each response whole, so
 //! that every error is a [`StoreError`].
 
 use std::{
@@ -51,7 +51,7 @@ const ANSWER_BYTES_MAX: usize = 256 << 20;
 pub(super) struct Transport(pub(super) Arc<HttpClient>);
 
 impl Transport {
-    /// Returns only an answer that says that the request has succeeded.
+    /// Returns only a response that says that the request has succeeded.
     pub(super) async fn exchange(
         &self,
         request: HttpRequest,

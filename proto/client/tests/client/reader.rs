@@ -40,7 +40,7 @@ const VIDEO: &str = "8f3c2a1e-5b7d-4c9a-9e21-0d4f6b8a7c35";
 /// The one chunk of each part.
 const CHUNKS: [&[u8]; 2] = [b"first", b"second"];
 
-/// The answers of the metadata service.
+/// The responses of the metadata service.
 #[derive(Clone, Debug, Default)]
 struct MetadataState {
     version: u64,
@@ -185,7 +185,7 @@ async fn chunks_are_found_on_nodes_that_came_later() {
     assert_eq!(reader.chunk(&chunks, &part, &chunk).await.expect("moved"), CHUNKS[0]);
     assert_eq!(metadata.loads(), 1, "the newer manifest is kept");
 
-    // a late answer must not replace a newer manifest
+    // a late response must not replace a newer manifest
     metadata.state().version = 0;
     assert!(reader.refresh(LIMIT).await.is_none());
     assert_eq!(reader.manifest().nodes.len(), 2);

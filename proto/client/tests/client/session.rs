@@ -136,7 +136,7 @@ impl Node {
             }
         }
 
-        // The change is applied by now, but its answer may get lost.
+        // The change is applied by now, but its response may get lost.
         let then = match self.behavior() {
             NodeBehavior::ApplyAndDrop => Some(NodeBehavior::Good),
             NodeBehavior::ApplyAndDie => Some(NodeBehavior::Dead),

@@ -142,7 +142,7 @@ impl GroupRead {
         }
     }
 
-    /// Records the answer to a request of [`next_step`](Self::next_step).
+    /// Records the response to a request of [`next_step`](Self::next_step).
     pub fn handle_response(&mut self, request: MemberRequest, response: MemberResponse) {
         let member = &mut self.members[request.member];
         if member.pending == Some(request.node) {

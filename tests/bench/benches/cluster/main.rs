@@ -24,7 +24,7 @@
 //!
 //! One continuous writer measures the outage. It connects to the leader just before the signal. For
 //! vsd it is `vs_client::Session`, as in the tools. For etcd it also tries the next member after
-//! 250 ms and takes the first answer, because a put forwarded to the dead leader takes seven
+//! 250 ms and takes the first response, because a put forwarded to the dead leader takes seven
 //! seconds to time out.
 
 #[path = "../common/mod.rs"]

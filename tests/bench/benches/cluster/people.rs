@@ -75,7 +75,7 @@ fn add_people(admin: &Tools, accounts: u64) -> BenchResult<()> {
     Ok(())
 }
 
-/// From connecting to the last byte of the answer.
+/// From connecting to the last byte of the response.
 fn get_ms(addr: SocketAddr, path: &str, token: &str) -> BenchResult<f64> {
     let began = Instant::now();
     Connection::open(addr)?.with_token(token).get(path)?;

@@ -110,7 +110,7 @@ impl VideoLibrary {
         Ok(self.log.propose(self.leader, command).await?)
     }
 
-    /// Proposes an idempotent upload command. Retries without an answer, since the node may be busy
+    /// Proposes an idempotent upload command. Retries without a response, since the node may be busy
     /// with a snapshot.
     async fn propose_with_retry(&self, command: Command) -> BenchResult<Response> {
         let end = Instant::now() + TIME_LIMIT;

@@ -13,7 +13,7 @@ use nix::pty::{Winsize, openpty};
 
 use crate::common::BenchResult;
 
-/// The player ends each update with this, and waits for the answer.
+/// The player ends each update with this, and waits for the response.
 const STATUS_REQUEST: &str = "\x1b[5n";
 /// The console ends each update with this.
 const HIDE_CURSOR: &str = "\x1b[?25l";
@@ -79,7 +79,7 @@ impl Terminal {
         Ok(Self { child, keys, updates })
     }
 
-    /// Milliseconds from a key to its answer.
+    /// Milliseconds from a key to its response.
     pub(crate) fn press(
         &mut self,
         key: &str,

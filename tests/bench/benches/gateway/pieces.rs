@@ -30,7 +30,7 @@ pub(crate) fn list_pieces(addr: SocketAddr, video: &str) -> BenchResult<Vec<Piec
     Ok(pieces)
 }
 
-/// Saves the answers as files, for nginx.
+/// Saves the responses as files, for nginx.
 pub(crate) fn save(addr: SocketAddr, paths: &[String], folder: &Path) -> BenchResult<()> {
     let mut connection = Connection::open(addr)?;
     for path in paths {

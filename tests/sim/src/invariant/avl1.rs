@@ -26,7 +26,7 @@ use crate::{
 
 /// A node must have noticed after this long.
 const NOTICED: Duration = Duration::from_secs(6);
-/// The time limit for an answer, longer than any proposal.
+/// The time limit for a response, longer than any proposal.
 const ANSWER_MAX: Duration = Duration::from_secs(12);
 /// The clients of this check are numbered from here.
 const PROBES: usize = CHECKERS * 2;

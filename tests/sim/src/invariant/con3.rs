@@ -27,7 +27,7 @@ pub(crate) fn answered_when_closed(world: &World, again: &Response) {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ViewCounts {
     pub answered: u64,
-    /// Sent without an answer so far.
+    /// Sent without a response so far.
     pub unknown: u64,
 }
 
@@ -48,7 +48,7 @@ pub(crate) fn check(world: &Arc<World>, truth: &Replica) {
     });
 }
 
-/// A client counts views. `known` is whether it got an answer.
+/// A client counts views. `known` is whether it got a response.
 pub(crate) fn ordered(world: &World, video: VideoId, count: u64) {
     world.oracle.count_views(video, |views| views.unknown += count);
 }

@@ -122,7 +122,7 @@ impl Node {
         let known = state.view().dirs_of(self.id).unwrap_or_default();
         drop(state);
 
-        // Register the directories. Without an answer, use the ids that they already have.
+        // Register the directories. Without a response, use the ids that they already have.
         let ids = loop {
             let update = Command::NodeUpdate {
                 node: self.id,

@@ -2,7 +2,7 @@
 //! guard.
 //!
 //! A disk call takes time before and after its effect. So if the process is killed or stopped
-//! meanwhile, the call may or may not have happened, without an answer. A change takes most of its
+//! meanwhile, the call may or may not have happened, without a response. A change takes most of its
 //! time before the effect, and killing the process then leaves any part of it
 //! ([`Dir::write_partly`]).
 

@@ -371,7 +371,7 @@ async fn obstacle_to_restore(context: &Context) -> Result<Option<&'static str>, 
     })
 }
 
-/// Sends the accounts with the first page of links, and returns the sum of all answers.
+/// Sends the accounts with the first page of links, and returns the sum of all responses.
 async fn send(
     saved: SavedAccess,
     wanted: &[String],

@@ -68,11 +68,11 @@ pub struct ChunkMap {
     pub survival: Survival,
 }
 
-/// A node or a disk, with its answer.
+/// A node or a disk, with its response.
 struct Holder {
     row: MapRow,
     failure_domain: u64,
-    /// A [`ChunkCheckResult`] for each hash. Empty if there is no answer.
+    /// A [`ChunkCheckResult`] for each hash. Empty if there is no response.
     states: Vec<u8>,
     /// For a node: its chunk directories that have failed or are absent, in words.
     lost_dirs: Vec<String>,

@@ -48,7 +48,7 @@ fn part(scheme: Scheme) -> Part {
     }
 }
 
-/// A video, and the answers of nodes that have all its chunks where they belong.
+/// A video, and the responses of nodes that have all its chunks where they belong.
 pub(crate) struct Census {
     video: v1::Video,
     chunks: VideoChunks,

@@ -54,7 +54,7 @@ fn row(step: &StepRow, lanes: &Lanes<'_>) -> Markup {
         Ack, Apply, Committed, Done, Durable, Failed, Fenced, Granted, Kill, Refused, Stalled, Vote,
     };
 
-    // A node records an answer when it arrives, so that arrow points to the node.
+    // A node records a response when it arrives, so that arrow points to the node.
     let kind = Step { kind: step.kind.clone(), ..Step::default() }.kind();
     let peer = step.peer.as_ref().unwrap_or(&step.node);
     let is_answer = matches!(kind, Ack | Done | Durable | Refused | Vote);

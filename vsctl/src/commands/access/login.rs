@@ -277,7 +277,7 @@ fn new_context_name(addrs: &[String], config: &Config) -> String {
 
 /// Returns `addrs` followed by the addresses of the other voters, so that a login still works when one node is down.
 pub(super) async fn with_members(addrs: &[String], app: &App) -> Vec<String> {
-    // Without an answer, the given addresses have to do.
+    // Without a response, the given addresses have to do.
     let status = app.for_background(addrs).stale_status().await.ok();
     let members =
         status.and_then(|status| status.cluster).map(|cluster| cluster.members).unwrap_or_default();

@@ -56,7 +56,7 @@ impl NodeConnection {
     pub(crate) async fn open(args: &NodeArgs, app: &App) -> Result<Self, Failure> {
         let client = app.node_client().await?;
         let Some(node) = args.node else {
-            // The answer has the id of the node that gave it.
+            // The response has the id of the node that gave it.
             let answer = app
                 .call_node("GetChunks", client.admin().get_chunks(v1::GetChunksRequest::default()))
                 .await?;

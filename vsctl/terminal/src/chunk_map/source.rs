@@ -123,7 +123,7 @@ async fn list_chunks(manifest: &VideoManifest) -> Result<VideoChunks, Failure> {
     Ok(chunks)
 }
 
-/// Asks one node about all hashes, and joins its answers.
+/// Asks one node about all hashes, and joins its responses.
 async fn check(
     node: &FailoverClient,
     asset: AssetId,

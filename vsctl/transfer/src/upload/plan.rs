@@ -1,4 +1,4 @@
-//! The rules of an upload that need no I/O: what to ask of the library, and what its answer means.
+//! The rules of an upload that need no I/O: what to ask of the library, and what its response means.
 
 use vs_core::{
     error::{ErrorCode, Failure},

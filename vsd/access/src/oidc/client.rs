@@ -37,7 +37,7 @@ struct Refusal {
 }
 
 impl Query<'_> {
-    /// The answer has to be JSON, and a refusal is a failure.
+    /// The response has to be JSON, and a refusal is a failure.
     pub(super) async fn send_and_parse<T: DeserializeOwned>(
         self,
         authorities_pem: &str,

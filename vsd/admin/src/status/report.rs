@@ -36,7 +36,7 @@ const REPAIR_TIMEOUT: Duration = Duration::from_secs(1);
 /// The cluster at one moment.
 #[derive(Debug)]
 pub struct Survey {
-    /// The answer to `vsctl status`, whose notes are the problems.
+    /// The response to `vsctl status`, whose notes are the problems.
     pub status: v1::StatusResponse,
     /// The state of repair and of rebalancing, or `None` without a leader that answers.
     pub(crate) work: Option<(v1::RepairStatusResponse, v1::RebalanceStatusResponse)>,

@@ -32,7 +32,7 @@ const ABOUT: &str = "Keys, units and error codes are the same as in `vsctl -o js
 
 const ABOUT_STALE: &str = "Answer from this node's copy, which needs no quorum but may be stale.";
 
-/// Makes schemas. A key that a request may leave out is still in every answer, so there is one
+/// Makes schemas. A key that a request may leave out is still in every response, so there is one
 /// generator for each direction.
 struct Schemas {
     of_requests: SchemaGenerator,

@@ -146,7 +146,7 @@ struct CountedStore {
 }
 
 impl CountedStore {
-    /// `count` gets the answer, unless the request has failed.
+    /// `count` gets the response, unless the request has failed.
     fn counted<'a, T: 'a>(
         &'a self,
         request: StoreFuture<'a, T>,

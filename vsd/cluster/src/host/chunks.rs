@@ -70,7 +70,7 @@ impl ChunkQueryClient {
         Self { connector: connector.clone(), connections: Arc::default(), lookup_timeout }
     }
 
-    /// Which of these chunks the node at `addr` has; [`ReplicaState::Unknown`] without an answer.
+    /// Which of these chunks the node at `addr` has; [`ReplicaState::Unknown`] without a response.
     #[boxed]
     pub async fn query_chunks(
         &self,

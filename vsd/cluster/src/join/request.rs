@@ -1,7 +1,7 @@
 //! A new node's half of joining: it asks the cluster's nodes until one admits it.
 //!
 //! Invariants:
-//! - A request with the same key is for the same node, so a lost answer creates no second one.
+//! - A request with the same key is for the same node, so a lost response creates no second one.
 //! - A directory of one cluster never joins another, and a node whose directory was emptied joins
 //!   as a new one.
 //! - A node that has lost its log never keeps its id within an incarnation: it has forgotten its

@@ -250,7 +250,7 @@ impl TierService {
         self.describe(call, &name).await
     }
 
-    /// Removes a tier, even one whose store is gone. The answer's `error` then says why objects may
+    /// Removes a tier, even one whose store is gone. The response's `error` then says why objects may
     /// be left.
     #[boxed]
     pub async fn remove_tier(

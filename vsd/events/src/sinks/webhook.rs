@@ -16,7 +16,7 @@ use super::refusal::Refusal;
 use crate::cloud_event::{MEDIA_TYPE, Message};
 
 const SECRET_PREFIX: &str = "whsec_";
-/// The body of an answer is read only so that its connection can be used again.
+/// The body of a response is read only so that its connection can be used again.
 const ANSWER_BYTES_MAX: usize = 64 << 10;
 const ANSWER_BODY_TIMEOUT: Duration = Duration::from_secs(1);
 /// The longest pause that a receiver can ask for.

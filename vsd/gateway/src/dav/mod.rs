@@ -212,7 +212,7 @@ fn resolve_date_conditions(headers: &mut HeaderMap, date: &str) {
         headers.remove(header::IF_RANGE);
     }
     if header_text(headers, header::IF_MODIFIED_SINCE) == Some(date) {
-        // Every file matches `*`, so the answer is 304, unless the client has sent a tag of its own.
+        // Every file matches `*`, so the response is 304, unless the client has sent a tag of its own.
         headers.entry(header::IF_NONE_MATCH).or_insert(HeaderValue::from_static("*"));
     }
 }

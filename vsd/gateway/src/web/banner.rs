@@ -35,7 +35,7 @@ pub(crate) async fn add_banner(
         }
     };
 
-    // The answer to HEAD has no body.
+    // The response to HEAD has no body.
     let (mut head, body) = response.into_parts();
     let page = to_bytes(body, usize::MAX).await.unwrap_or_default();
     let filled = page

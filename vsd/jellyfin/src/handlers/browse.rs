@@ -117,7 +117,7 @@ pub(crate) async fn playlist(request: AppRequest) -> Reply {
     reply(&list)
 }
 
-/// What is new, with each series once. The answer is a bare array.
+/// What is new, with each series once. The response is a bare array.
 pub(crate) async fn latest(request: AppRequest) -> Reply {
     let count = request.params.parsed("limit")?.unwrap_or(LATEST_DEFAULT).min(PAGE_ITEMS_MAX);
     let parent = request.target_in("parentId").await?;

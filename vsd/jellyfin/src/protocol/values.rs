@@ -37,7 +37,7 @@ impl FromStr for Ticks {
     }
 }
 
-/// A wall time in milliseconds. It is written with its zone, without which Swiftfin refuses an answer.
+/// A wall time in milliseconds. It is written with its zone, without which Swiftfin refuses a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Date(pub(crate) i64);
 

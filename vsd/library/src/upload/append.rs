@@ -48,7 +48,7 @@ impl Uploader {
         let uploader = self.clone();
         tokio::spawn(async move {
             if let Err(failure) = uploader.receive_blocks(&caller, blocks, offsets.clone()).await {
-                // A client that has gone needs no answer.
+                // A client that has gone needs no response.
                 let _ = offsets.send(Err(failure)).await;
             }
         });

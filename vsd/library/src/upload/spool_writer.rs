@@ -155,7 +155,7 @@ impl SpoolWriter {
 
     fn report(&self, durable_offset: u64) {
         self.live.offset.send_replace(durable_offset);
-        // A client that does not read its answers must not hold up the disk.
+        // A client that does not read its responses must not hold up the disk.
         let _ = self.offsets.try_send(Ok(durable_offset));
     }
 

@@ -365,7 +365,7 @@ fn damage_note(asset: &AssetRecord, caller: &Caller) -> String {
     let key = ObjectKey { asset: asset.id, id };
     let what = match &asset.objects.loss_cause {
         None => format!("{key} is missing from its tier or was modified"),
-        // The answer may name the bucket and its server.
+        // The response may name the bucket and its server.
         Some(LossCause::Unreadable(answer)) if caller.has(Scope::Operate) => {
             format!("its tier returns other objects, but not {key} ({answer})")
         }

@@ -1,6 +1,6 @@
 //! Finds and lists playlists.
 //!
-//! Invariant: an answer names and counts only videos that the caller sees. To anybody who cannot change
+//! Invariant: a response names and counts only videos that the caller sees. To anybody who cannot change
 //! it, a playlist without such a video does not exist.
 
 use std::{ops::Range, time::Duration};

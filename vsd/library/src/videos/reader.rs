@@ -1,5 +1,5 @@
 //! The one reader of a node: its cache, its own disks, a tier, and then other nodes. The gateway
-//! reads through it, and so do the answers to clients that ask for a chunk that no node stores.
+//! reads through it, and so do the responses to clients that ask for a chunk that no node stores.
 //!
 //! Invariant (INT-1): every chunk is checked before it is cached or returned. One from this node's
 //! disks is checked by its CRC-32C, and one that was fetched by its SHA-256. One that was rebuilt from

@@ -78,7 +78,7 @@ impl Library {
             .day()
     }
 
-    /// Counts a view, and returns once that is committed. The answer is the same for an unknown
+    /// Counts a view, and returns once that is committed. The response is the same for an unknown
     /// video, so it tells nothing about those of other accounts.
     #[boxed]
     pub async fn count_view(&self, video: VideoId) -> Result<(), Failure> {

@@ -108,7 +108,7 @@ async fn commit_batches(meta: Meta, mut requests: Requests) {
         }
 
         for reply in replies {
-            // A caller that has gone needs no answer.
+            // A caller that has gone needs no response.
             let _ = reply.send(committed.clone());
         }
     }

@@ -141,7 +141,7 @@ async fn commit(raft: Raft, batch: Vec<Proposal>) {
     };
     for ((reply, permit), outcome) in callers.into_iter().zip(outcomes) {
         drop(permit);
-        // a caller that has gone needs no answer
+        // a caller that has gone needs no response
         let _ = reply.send(outcome);
     }
 }

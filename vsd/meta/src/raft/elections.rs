@@ -229,7 +229,7 @@ impl Elections {
             };
             let transferred = tokio::time::timeout(TRANSFER_TIMEOUT, transfer).await;
 
-            // The target's answer may arrive before its first heartbeat. Proposals should wait for that.
+            // The target's response may arrive before its first heartbeat. Proposals should wait for that.
             if matches!(transferred, Ok(Ok(()))) {
                 let _ =
                     tokio::time::timeout(TRANSFER_TIMEOUT, elections.wait_until_deposed()).await;
@@ -313,7 +313,7 @@ enum TargetAnswer {
 }
 
 /// Returns how a transfer has ended, or `None` while that is open. `leader` comes from the old
-/// leader's metrics, which may lag behind the target's answer.
+/// leader's metrics, which may lag behind the target's response.
 fn transfer_outcome(
     target: NodeId,
     answer: TargetAnswer,

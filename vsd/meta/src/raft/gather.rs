@@ -21,7 +21,7 @@ pub(super) async fn gather(answered: usize, waiting: impl Fn() -> usize) {
         tokio::time::sleep(STEP).await;
         let before = seen;
         seen = waiting();
-        // the first step may end before any answer has reached its caller
+        // the first step may end before any response has reached its caller
         if seen >= expected || (seen == before && step > 0) {
             return;
         }

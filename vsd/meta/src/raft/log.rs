@@ -342,7 +342,7 @@ impl Waiter {
     fn complete(self, result: io::Result<()>) {
         match self {
             Self::Raft(callback) => callback.log_io_completed(result),
-            // a caller that has gone needs no answer
+            // a caller that has gone needs no response
             Self::Task(done) => drop(done.send(result)),
         }
     }

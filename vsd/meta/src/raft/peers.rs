@@ -62,7 +62,7 @@ const ADDR: &str = "vs-addr";
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// An attempt to connect that ends later than this was suspended in between.
 const ATTEMPT_AGE_MAX: Duration = CONNECT_TIMEOUT.saturating_add(Duration::from_millis(250));
-/// A connection without an answer for this long is closed.
+/// A connection without a response for this long is closed.
 const KEEPALIVE: Duration = Duration::from_secs(1);
 const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(2);
 const WINDOW_BYTES: u32 = 4 << 20;

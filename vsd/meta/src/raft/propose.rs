@@ -49,7 +49,7 @@ pub(crate) struct ForwardedCommand {
     pub(crate) command: Command,
 }
 
-/// The leader's answer to a [`ForwardedCommand`].
+/// The leader's response to a [`ForwardedCommand`].
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum ProposeReply {
     Applied(Box<Response>),

@@ -73,7 +73,7 @@ impl ReadIndexWorker {
         while let callers @ 1.. = asked.recv_many(&mut readers, READERS_MAX).await {
             let result = self.confirm_read_index().await;
             for reader in readers.drain(..) {
-                // a reader that has gone needs no answer
+                // a reader that has gone needs no response
                 drop(reader.send(result.clone()));
             }
             gather(callers, || asked.len()).await;

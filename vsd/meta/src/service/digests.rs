@@ -30,7 +30,7 @@ impl Meta {
     /// Marks an entry of the log at which replicas can be compared, and returns its index.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When there is no response.
     #[boxed]
     pub async fn append_mark(&self) -> Result<u64, MetaError> {
         match self.propose(Command::Mark).await? {

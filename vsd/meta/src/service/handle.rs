@@ -139,7 +139,7 @@ impl Meta {
     /// response.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When there is no response.
     #[boxed]
     pub async fn propose(&self, command: Command) -> Result<Response, MetaError> {
         self.inner.proposals.propose(CommandOrigin::Node, command).await
@@ -148,7 +148,7 @@ impl Meta {
     /// Applies a command on behalf of a call, and notes it for the audit log.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When there is no response.
     #[boxed]
     pub async fn propose_for(&self, call: &Call, command: Command) -> Result<Response, MetaError> {
         if let Some(subject) = subject_of(&command) {

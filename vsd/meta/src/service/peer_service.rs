@@ -43,7 +43,7 @@ const JOIN_BYTES_MAX: usize = 16 << 10;
 /// How long a connection may last that is not known to be of a node.
 const STRANGER_TIMEOUT: Duration = Duration::from_secs(15);
 const WINDOW_BYTES: u32 = 4 << 20;
-/// A connection without an answer for this long is closed.
+/// A connection without a response for this long is closed.
 const KEEPALIVE: Duration = Duration::from_secs(5);
 
 /// Serves connections of other nodes on the threads of Raft.
@@ -119,7 +119,7 @@ async fn accept(
         return Ok((Box::new(stream), Transport::Plain));
     }
 
-    // without an authority the answer is plain, which tells the caller why
+    // without an authority the response is plain, which tells the caller why
     if node.tls.authority().is_some() {
         node.tls.accept(stream).await
     } else {

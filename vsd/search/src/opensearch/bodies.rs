@@ -1,4 +1,4 @@
-//! The requests that the server gets, and the parts of its answers that are read.
+//! The requests that the server gets, and the parts of its responses that are read.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! A thread for each chunk directory that scrubs and compacts it, and the answers to `vsctl scrub`
+//! A thread for each chunk directory that scrubs and compacts it, and the responses to `vsctl scrub`
 //! and `vsctl compact`.
 
 pub mod service;

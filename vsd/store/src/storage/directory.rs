@@ -717,7 +717,7 @@ struct Writer<D: Disk> {
     counters: Arc<Counters>,
 }
 
-/// However the writer ends, callers get an answer.
+/// However the writer ends, callers get a response.
 impl<D: Disk> Drop for Writer<D> {
     fn drop(&mut self) {
         self.queue.abandon();
@@ -739,7 +739,7 @@ impl<D: Disk> Writer<D> {
                     self.save_header_list(&mut engine);
                     drop(call);
                     for (answer, outcome) in answers.into_iter().zip(outcomes) {
-                        // a caller that has gone needs no answer
+                        // a caller that has gone needs no response
                         let _ = answer.send(outcome);
                     }
                 }

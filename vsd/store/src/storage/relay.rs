@@ -61,7 +61,7 @@ impl Relay {
 
         let (answer_sender, answers) = mpsc::unbounded();
         let sending = async move {
-            // It fails only if nobody waits for the answers any more.
+            // It fails only if nobody waits for the responses any more.
             let _ = downstream.map(Ok).forward(answer_sender).await;
         };
         let task = AbortOnDropHandle::new(tokio::spawn(Span::current().around(sending)));

@@ -85,7 +85,7 @@ impl Link {
             .map_or(self.profile.bandwidth_mbps, |(trace, from_s)| trace.mbps_at(from_s + now_s))
     }
 
-    /// Draws the time from a request to the first byte of its answer.
+    /// Draws the time from a request to the first byte of its response.
     pub fn round_trip_s(&mut self) -> f64 {
         let Profile { latency_ms, jitter_ms, loss, .. } = self.profile;
         let mut seconds = (latency_ms + jitter_ms * (2.0 * self.random.fraction() - 1.0)) / 1e3;

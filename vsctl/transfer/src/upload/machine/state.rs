@@ -57,7 +57,7 @@ pub(crate) struct Transfer {
     pub(super) setup: Setup,
     pub(super) state: State,
     pub(super) situation: Situation,
-    /// The answer to the current event.
+    /// The response to the current event.
     pub(super) steps: Vec<Step>,
     pub(super) session: SessionFacts,
     pub(super) retry_budget: RetryBudget,

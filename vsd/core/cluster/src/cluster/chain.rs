@@ -5,8 +5,8 @@
 //! to use one, and sends a PUT of its own to each node that the chain does not answer for.
 //!
 //! Invariants (DUR-1):
-//! - An answer names its node, and only that node makes it, after its own sync.
-//! - No node's answer waits for another's, so one slow disk does not delay the quorum.
+//! - A response names its node, and only that node makes it, after its own sync.
+//! - No node's response waits for another's, so one slow disk does not delay the quorum.
 
 use futures::{FutureExt, StreamExt, future::ready, stream};
 use vs_core::{id::NodeId, limit::SLOT_NODES_MAX};
@@ -20,7 +20,7 @@ pub fn is_valid_chain(own: NodeId, next: &[NodeId]) -> bool {
     next.len() < SLOT_NODES_MAX && !next.iter().enumerate().any(is_repeated)
 }
 
-/// What a node in a chain answers: the result of its own write, and the answers of the `next` nodes.
+/// What a node in a chain answers: the result of its own write, and the responses of the `next` nodes.
 pub fn relay_answers<'a>(
     own: NodeId,
     stored: impl Future<Output = Result<(), PutError>> + Send + 'a,

@@ -6,7 +6,7 @@
 //! - A [`MetaState`] is one consistent state and does not change. That of
 //!   [`linearizable_state`](NodeHost::linearizable_state) has everything that was acknowledged
 //!   before the call.
-//! - Answers are facts. A chunk is [`ReplicaState::Stored`] in the answer to a query with
+//! - Answers are facts. A chunk is [`ReplicaState::Stored`] in the response to a query with
 //!   `verify_data` only if it was read and hashed after the query arrived;
 //!   [`put_chunk`](NodeHost::put_chunk) returns `Ok` only for a durable chunk. Anything else is
 //!   unknown or an error.
@@ -194,7 +194,7 @@ pub trait MetaState: Send + Sync {
     fn changed_assets(&self, after: u64) -> Result<Option<BTreeSet<AssetId>>, TableError>;
 }
 
-/// Why a proposal or a read has no answer. The proposal may still be applied.
+/// Why a proposal or a read has no response. The proposal may still be applied.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct Unavailable(pub Failure);
@@ -217,7 +217,7 @@ pub struct ChunkQuery {
     pub node: NodeId,
     pub asset: AssetId,
     /// The log index that the sender has applied. Garbage collection on the node checks it. With 0
-    /// nothing may rely on the answer.
+    /// nothing may rely on the response.
     pub log_index: u64,
     /// Whether the node reads and hashes the chunks.
     pub verify_data: bool,
@@ -366,7 +366,7 @@ pub trait NodeHost: ChunkSource {
     ) -> impl Future<Output = Result<(), PutError>> + Send;
 
     /// Sends a chunk to the first node of a [chain](super::chain), which passes it on. It is durable
-    /// on each node that answers `Ok`. The answers end after `within`.
+    /// on each node that answers `Ok`. The responses end after `within`.
     fn put_chain(
         &self,
         chain: Vec<NodeId>,

@@ -181,7 +181,7 @@ pub async fn store_group<S: NodeHost>(
             WriteStep::Failed(error) => return Err(error.into()),
         };
 
-        // Wait for an answer or the deadline, but look at the cluster view again in any case.
+        // Wait for a response or the deadline, but look at the cluster view again in any case.
         let sleep = pin!(host.sleep(until.saturating_sub(elapsed()).min(POLL_INTERVAL)));
         if in_flight.is_empty() {
             sleep.await;
@@ -229,7 +229,7 @@ impl<S: NodeHost> GroupSender<'_, S> {
 
     fn put_chain(&self, chain: Vec<NodeId>) -> BoxStream<'_, PutEvent> {
         let ended = stream::once(ready(PutEvent::ChainEnded));
-        // The PUTs that follow a chain without answers report the error.
+        // The PUTs that follow a chain without responses report the error.
         let Ok(terms) = self.options(0) else { return ended.boxed() };
 
         let hash = self.group.members[0].hash;
@@ -527,7 +527,7 @@ impl GroupWrite {
         self.quorum_at.map_or(CHAIN_TIMEOUT, |at| CHAIN_TIMEOUT.min(at + HANDOFF_DELAY))
     }
 
-    /// Records the answer of a node to its last PUT.
+    /// Records the response of a node to its last PUT.
     pub fn on_answer(&mut self, node: NodeId, answer: PutOutcome, now: Duration) {
         let Some(attempt) = self
             .attempts
@@ -692,7 +692,7 @@ impl GroupWrite {
         })
     }
 
-    /// Whether the answer still matters.
+    /// Whether the response still matters.
     fn is_awaited(&self, attempt: &PutAttempt) -> bool {
         attempt.answer.is_none()
             && (self.quorum_at.is_none() || self.holder(attempt.place).is_none())

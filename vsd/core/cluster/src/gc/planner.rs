@@ -6,7 +6,7 @@
 //!
 //! Invariants:
 //! - An asset is tracked from before the first query until its last delete has ended.
-//! - A failed query ends the pass and discards earlier answers.
+//! - A failed query ends the pass and discards earlier responses.
 //! - All state is in memory. A new process starts over, and waits a day before it deletes chunks of
 //!   an asset that the metadata never allocated.
 //! - At most two slices are in memory.
@@ -215,7 +215,7 @@ impl GcPlanner {
         Ok(())
     }
 
-    /// Ends the pass after a failed query, and forgets all earlier answers.
+    /// Ends the pass after a failed query, and forgets all earlier responses.
     pub fn abort_pass(&mut self, now: Duration) {
         self.garbage.clear();
         self.unallocated_seen.clear();

@@ -4,7 +4,7 @@
 //! Invariants:
 //! - Nothing in memory matters beyond one term: a new leader surveys all assets again.
 //! - An asset counts as placed by a layout only after every replica that is new there, was missing
-//!   or was on a handoff node is verified: by the answer to a PUT of this leader, or by reading it
+//!   or was on a handoff node is verified: by the response to a PUT of this leader, or by reading it
 //!   (DUR-2).
 //! - Every commit names the leader term, so that a deposed leader changes nothing.
 //! - Actions of operators are stored in the log, so that the next leader follows them.

@@ -1,7 +1,7 @@
 //! Reads one object, tells whether a failure is the fault of the object or of its store, and
 //! records the result.
 //!
-//! A store that cannot read an object from its own disk often just cuts its answer off, as a store
+//! A store that cannot read an object from its own disk often just cuts its response off, as a store
 //! that goes down does. Only a comparison tells them apart: the object counts as unreadable if it
 //! fails several times, and the store returns something else after each time.
 

@@ -323,7 +323,7 @@ impl TestMeta {
         }
     }
 
-    /// Receives and stores the original; returns the last answer.
+    /// Receives and stores the original; returns the last response.
     pub fn store_original(
         &mut self,
         n: u8,

@@ -48,7 +48,7 @@ impl ApplyContext<'_, '_> {
     }
 }
 
-/// Stores the answer to a client, unless the command closed its session.
+/// Stores the response to a client, unless the command closed its session.
 pub(crate) fn record_response(
     txn: &mut Txn<'_>,
     client: ClientId,

@@ -37,7 +37,7 @@ impl ApplyContext<'_, '_> {
     pub(super) fn discard_rendition(&mut self, asset: &mut AssetRecord, name: &str) {
         self.remove_draft(asset, name);
         if let Some(record) = asset.renditions.get_mut(name) {
-            // Without a piece, no answer depends on the generation yet, so players can go on.
+            // Without a piece, no response depends on the generation yet, so players can go on.
             if record.stored.count() > 0 {
                 record.generation += 1;
             }

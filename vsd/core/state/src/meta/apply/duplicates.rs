@@ -346,7 +346,7 @@ fn may_be_answered_with(upload: &UploadRecord, video: &VideoRecord) -> bool {
     !upload.access.is_confined && !would_hide_it
 }
 
-/// The answer to the writer of an upload that has ended.
+/// The response to the writer of an upload that has ended.
 pub(crate) fn ended_upload_response(upload: &UploadRecord, end: &UploadEnd) -> Response {
     match end {
         UploadEnd::Ready | UploadEnd::Unplayable { .. } => {

@@ -94,7 +94,7 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Ends an upload and releases its share of the quota. Its record is kept for
-    /// `upload.remember`, so that a retry gets the same answer.
+    /// `upload.remember`, so that a retry gets the same response.
     pub(crate) fn end_upload(
         &mut self,
         mut upload: UploadRecord,

@@ -1,7 +1,7 @@
 //! Applies one entry of the log to the state, atomically.
 //!
 //! Each command is a method of [`ApplyContext`] that checks it, changes the transaction and returns
-//! the answer. If it is rejected, its changes are dropped. A method may therefore change the state
+//! the response. If it is rejected, its changes are dropped. A method may therefore change the state
 //! first and check the result afterwards.
 //!
 //! Every replica must get the same bytes from the same log (CON-2), also while nodes run different
@@ -76,7 +76,7 @@ pub use housekeep::is_housekeeping_due;
 pub use jobs::MIGRATION_HOLD_MS;
 pub use upgrade::{blocked_by_old_node, held_upgrade_step, next_upgrade_step};
 
-/// Applies one entry. If it is a retry in a client session, returns the earlier answer (CON-3).
+/// Applies one entry. If it is a retry in a client session, returns the earlier response (CON-3).
 ///
 /// # Errors
 /// When the tables cannot be read; the transaction is then not to be used.
@@ -90,7 +90,7 @@ pub fn apply(txn: &mut Txn<'_>, index: u64, entry: &CommandEntry) -> Result<Resp
         return Ok(Response::SessionExpired);
     };
 
-    // Only the answer to the last command is kept, so an older command can only be refused.
+    // Only the response to the last command is kept, so an older command can only be refused.
     if seq == session.seq
         && let Some(response) = session.response
     {

@@ -357,7 +357,7 @@ impl ApplyContext<'_, '_> {
         Ok((upload, asset))
     }
 
-    /// The earlier answer, if the writer that ended the upload repeats its command.
+    /// The earlier response, if the writer that ended the upload repeats its command.
     pub(crate) fn repeated_response(
         &self,
         id: UploadId,

@@ -27,7 +27,7 @@ pub enum ChannelCommand {
     },
     /// A publisher with the old key is disconnected.
     SetKey { key: Hash },
-    /// A publisher has shown the key. The answer names the stream that is due. If there is none, one is
+    /// A publisher has shown the key. The response names the stream that is due. If there is none, one is
     /// made with this id and this title.
     Begin { key: Hash, video: VideoId, title: String },
     /// Ends its live stream and revokes its links. Its scheduled streams stay, without a key.

@@ -97,7 +97,7 @@ pub enum Command {
         elapsed_ms: u64,
     },
 
-    /// Registers a node under a new id. The answer is the same when the key is already known.
+    /// Registers a node under a new id. The response is the same when the key is already known.
     NodeJoin {
         /// Drawn by the node, so that a retry is the same node.
         key: Uuid,
@@ -117,7 +117,7 @@ pub enum Command {
         weight_milli: Option<u32>,
     },
     /// An operator sets the desired state of a node. `Draining` opens a job that drains it, `Out`
-    /// also one that removes it afterwards, and `In` cancels both. The answer names the open job,
+    /// also one that removes it afterwards, and `In` cancels both. The response names the open job,
     /// if there is one.
     #[serde(rename = "NodeWish")]
     NodeSetDesiredState {
@@ -179,7 +179,7 @@ pub enum Command {
         client: ClientId,
     },
 
-    /// Opens an upload. The answer is the same when it is already open.
+    /// Opens an upload. The response is the same when it is already open.
     UploadBegin(Box<UploadBegin>),
     /// Replaces what an upload says of its video while its bytes still arrive, because a form may
     /// have fields after its file.

@@ -1,5 +1,5 @@
-//! Client sessions (CON-3): the last command of each client and its answer, so that a retry gets
-//! the same answer.
+//! Client sessions (CON-3): the last command of each client and its response, so that a retry gets
+//! the same response.
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! The answer to a command. It is stored with client sessions.
+//! The response to a command. It is stored with client sessions.
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
@@ -12,10 +12,10 @@ use super::{
     rejection::{Reason, Rejection},
 };
 
-/// The answer to a command.
+/// The response to a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Response {
-    /// Applied; also the answer to log entries without a command.
+    /// Applied; also the response to log entries without a command.
     Done,
     #[serde(rename = "Refused")]
     Rejected(Rejection),
