@@ -376,6 +376,10 @@ impl v1::EditVideoRequest {
     /// # Errors
     /// If it clears an unknown field.
     pub fn patch(&self) -> Result<VideoPatch, Failure> {
+        let facts = match &self.facts {
+            Some(facts) if self.is_new_edit => facts.clone().into(),
+            _ => v1::VideoFacts::default().into(),
+        };
         let VideoFacts {
             kind,
             edition,
@@ -388,11 +392,7 @@ impl v1::EditVideoRequest {
             date,
             absent,
             ..
-        } = match &self.facts {
-            Some(facts) if self.is_new_edit => facts.clone(),
-            _ => Default::default(),
-        }
-        .into();
+        } = facts;
         let About { genres, directors, cast, rating_tenths, age_rating, set, .. } =
             self.about.clone().unwrap_or_default().into();
         let clear = self.clear.iter().map(|name| Field::parse(name)).collect::<Result<_, _>>()?;

@@ -131,13 +131,13 @@ impl Owner {
             });
             let is_backed_up = self.backed_up.contains(id);
 
-            let uploads_again = file.is_some() && (!is_backed_up || self.rng.below(2) == 0);
-            let file = if uploads_again { file } else { None };
             match file {
-                Some(file) => drop(self.upload_file(&file, "--no-resume")),
-                None if is_backed_up => {}
+                Some(file) if !is_backed_up || self.rng.below(2) == 0 => {
+                    drop(self.upload_file(&file, "--no-resume"))
+                }
+                _ if is_backed_up => {}
                 // The product has said that it is lost, and the owner has no other copy.
-                None => {
+                _ => {
                     self.command(&format!("purge {id} --yes"));
                     self.videos.remove(id);
                     continue;

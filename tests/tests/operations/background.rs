@@ -177,8 +177,11 @@ fn the_printed_line_joins_a_node_in_another_network_namespace() {
         "PATH=$PATH:/usr/sbin unshare --net --map-root-user --pid --fork --kill-child --mount-proc";
 
     let machine = Machine::new();
+    if machine.run("PATH=$PATH:/usr/sbin ip -Version").code != 0 {
+        return skip("iproute2 is not installed");
+    }
     if machine.run(&format!("{ISOLATED} ip link add first type veth peer name second")).code != 0 {
-        return skip("network namespaces are not allowed, or iproute2 is not installed");
+        return skip("network namespaces are not allowed");
     }
 
     fs::write(machine.tools.home().join("story"), TWO_MACHINES).expect("it is written");

@@ -693,7 +693,6 @@ fn library_with_viewer(settings: &[&str]) -> (Library, String) {
 fn every_page_has_the_security_headers() {
     let (library, form) = library_with_viewer(&[]);
     let refused = library.ask("POST", "/login", &[FORM], "name=eva&password=mistyped");
-    assert_eq!((refused.status, refused.header("set-cookie")), (401, None));
     let session = library.ask("POST", "/login", &[FORM], &form);
     let cookie = ("cookie", cookie_of(&session));
 
@@ -755,8 +754,11 @@ fn a_session_of_the_plain_port_is_refused_over_tls() {
 }
 
 #[test]
-fn a_session_ends_only_with_a_logout_from_the_same_site() {
+fn a_session_lasts_from_the_right_password_to_a_logout_from_the_same_site() {
     let (library, form) = library_with_viewer(&["gateway.cors_origins=https://friend.example"]);
+    let refused = library.ask("POST", "/login", &[FORM], "name=eva&password=mistyped");
+    assert_eq!((refused.status, refused.header("set-cookie")), (401, None));
+
     let session = library.ask("POST", "/login", &[FORM], &form);
     let attributes = session.header("set-cookie").expect("a cookie is set");
     assert!(

@@ -170,8 +170,8 @@ impl Gate {
         // A CORS preflight has no token, so it is never admitted. The gateway answers it all the
         // same, for origins that it allows.
         let is_answered = !is_grpc && response.status().is_success();
-        let error =
-            if is_answered { error_of(&response) } else { refusal.or_else(|| error_of(&response)) };
+        let refusal = if is_answered { None } else { refusal };
+        let error = refusal.or_else(|| error_of(&response));
         let outcome = Outcome::of(error, &response);
         self.service_levels.record(kind, outcome, began.elapsed());
 

@@ -74,11 +74,9 @@ fn depth_of(path: &str) -> usize {
 
 /// The name of the route, and its need. An RPC has no method.
 pub(super) fn permission_for(method: Option<&str>, path: &str) -> Option<(&'static str, Need)> {
-    if path.starts_with("/chunk/") {
-        return find_route(method, path);
-    }
-    let Some(method) = method else {
-        return find_route(method, path);
+    let method = match method {
+        Some(method) if !path.starts_with("/chunk/") => method,
+        _ => return find_route(method, path),
     };
 
     if is_dav_path(path) {

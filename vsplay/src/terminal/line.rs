@@ -2,7 +2,7 @@
 //!
 //! Buffers on the way, such as those of ssh, can hold seconds of output, and the response to a key
 //! would wait behind it. So each write ends with a status request, and the next write waits for any
-//! answer that is overdue. The responses also measure the speed of the connection.
+//! response that is overdue. The responses also measure the speed of the connection.
 //!
 //! Invariant: the terminal is restored when its [`Terminal`] is dropped, and on a panic of any
 //! thread.

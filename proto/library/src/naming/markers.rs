@@ -133,11 +133,8 @@ fn season_and_episode(text: &str) -> Read<'_, (u32, u32)> {
         let rest = rest.trim_start_matches(|c| SEPARATORS.contains(&c) || c == ',' || c == '(');
         let after_x = || {
             let rest = rest.strip_prefix(['x', 'X'])?;
-            if is_codec(rest) {
-                episode(rest)
-            } else {
-                episode(rest).or_else(|| number(rest, 1..=3))
-            }
+            let bare = if is_codec(rest) { None } else { number(rest, 1..=3) };
+            episode(rest).or(bare)
         };
         let (episode, rest) = episode(rest).or_else(after_x)?;
         return Some(((season, episode), rest));

@@ -147,7 +147,7 @@ impl SimUploadHost {
         file.ok_or_else(|| Failure::new(ErrorCode::Internal, "the spool holds no video"))
     }
 
-    /// Whether this upload is among a share of all. The response never changes.
+    /// Whether this upload is among a share of all. The result never changes.
     fn has_trait(&self, name: &str, permille: u64) -> bool {
         Stream::of(self.node.world.seed(), &format!("{name} of {}", self.upload)).permille(permille)
     }

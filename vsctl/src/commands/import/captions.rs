@@ -42,12 +42,13 @@ impl Offered {
 
 /// Puts the captions beside a download. Returns why that has failed, if it has.
 pub(super) async fn fetch(video: &Path, yt_dlp: &YtDlp) -> Result<Option<String>, Failure> {
-    let info_json = video.with_extension("info.json");
-    let offered: Offered =
-        serde_json::from_slice(&fs::read(&info_json).unwrap_or_default()).unwrap_or_default();
     if !yt_dlp.setup.wants_captions() {
         return Ok(None);
     }
+
+    let info_json = video.with_extension("info.json");
+    let offered: Offered =
+        serde_json::from_slice(&fs::read(&info_json).unwrap_or_default()).unwrap_or_default();
     let Some(track) = offered.wanted_captions() else {
         return Ok(None);
     };

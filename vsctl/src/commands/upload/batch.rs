@@ -165,7 +165,7 @@ impl Batch {
                 }
             };
 
-            // A slot ends only after all before it, and passes their stop on.
+            // An upload ends only after all before it, and passes their stop on.
             slot.until_previous_has_ended().await;
             if slot.is_cancelled() {
                 slot.cancel_next();

@@ -70,7 +70,7 @@ impl BatchSlot {
     }
 
     pub(crate) fn previous_file(&self) -> PreviousFile {
-        // This is read first, since a slot that has ended cannot stop the batch any more.
+        // This is read first, since an upload that has ended cannot stop the batch any more.
         let is_running =
             self.previous.as_ref().is_some_and(|previous| previous.has_changed().is_ok());
         if self.is_cancelled() {

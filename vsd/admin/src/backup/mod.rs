@@ -264,8 +264,8 @@ impl BackupService {
 
         let has_served_bytes = state.view().upgrade()?.supports(Feature::ServedBytes);
         let has_days = state.view().upgrade()?.supports(Feature::DailyViews);
-        let days_max = if has_days { DAYS_KEPT as usize } else { 0 };
-        let days = request.days.iter().rev().take(days_max);
+        let days = if has_days { request.days.as_slice() } else { &[] };
+        let days = days.iter().rev().take(DAYS_KEPT as usize);
         let days = days.map(|&v1::DayViews { day, views, watched_ms, served_bytes }| {
             let served_bytes = if has_served_bytes { served_bytes } else { 0 };
             (Day(day), DailyViews { views, watched_ms, served_bytes })

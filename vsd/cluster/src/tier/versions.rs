@@ -38,7 +38,7 @@ impl TierService {
         }
     }
 
-    /// Whether the bucket keeps old versions. If the store does not tell, the last response stands.
+    /// Whether the bucket keeps old versions. If the store does not tell, its last answer stands.
     pub(super) async fn check_versions(&self, tier: &TierRecord) -> bool {
         self.ask_about_versions(tier).await.unwrap_or_else(|failure| {
             tracing::debug!(tier = tier.name, %failure, "cannot check whether the bucket is versioned");

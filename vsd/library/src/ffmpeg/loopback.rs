@@ -80,12 +80,13 @@ async fn retried<T, F: Future<Output = io::Result<T>>>(attempt: impl Fn() -> F) 
 
 /// Who owns the socket that is connected from `peer` to `own`.
 fn user_of(sockets: &str, peer: SocketAddr, own: SocketAddr) -> Option<u32> {
-    let [from, to] = [peer, own].map(|addr| {
-        format!("{:08X}:{:04X}", u32::from_ne_bytes(Ipv4Addr::LOCALHOST.octets()), addr.port())
-    });
     if peer.ip() != own.ip() {
         return None;
     }
+
+    let [from, to] = [peer, own].map(|addr| {
+        format!("{:08X}:{:04X}", u32::from_ne_bytes(Ipv4Addr::LOCALHOST.octets()), addr.port())
+    });
     sockets.lines().find_map(|line| {
         match line.split_whitespace().collect::<Vec<_>>()[..] {
             // "01" is the state ESTABLISHED.

@@ -92,7 +92,7 @@ impl Library {
                 }
                 _ => {}
             }
-            let choices = request.filter.as_ref().and_then(|_| listings.choices(&shelf));
+            let choices = if request.filter.is_some() { listings.choices(&shelf) } else { None };
             answer.choices =
                 choices.map(|TitleChoices { genres, years }| v1::TitleChoices { genres, years });
             Ok(listings.page(&shelf, order_of(request.order()), wanted))

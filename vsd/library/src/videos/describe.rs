@@ -30,7 +30,7 @@ use vsd_core_state::{
 use vsd_meta::service::StateRead;
 
 use super::{
-    find::{asset_of, find_video_among},
+    find::{VideoRef, asset_of, find_video, find_video_among},
     redundancy::{DAMAGE_ADVICE, PolicyContext, describe_scheme},
     service::Library,
     view_history::week_views,
@@ -67,7 +67,18 @@ impl Library {
         name: &str,
         consistency: Consistency,
     ) -> Result<v1::VideoDetail, Failure> {
-        Ok(self.read_detail(caller, name, consistency).await?.0)
+        self.detail_of(caller, VideoRef::Name(name), consistency).await
+    }
+
+    /// Like [`Self::detail`], also for a video whose id is known.
+    #[boxed]
+    pub async fn detail_of<'a>(
+        &self,
+        caller: &'a Caller,
+        video: VideoRef<'a>,
+        consistency: Consistency,
+    ) -> Result<v1::VideoDetail, Failure> {
+        Ok(self.read_detail(caller, video, consistency).await?.0)
     }
 
     /// Returns a video's details, with its redundancy measured by asking the nodes which of its chunks they have.
@@ -78,7 +89,7 @@ impl Library {
         name: &str,
         consistency: Consistency,
     ) -> Result<v1::VideoDetail, Failure> {
-        let (detail, state, asset) = self.read_detail(caller, name, consistency).await?;
+        let (detail, state, asset) = self.read_detail(caller, name.into(), consistency).await?;
         let redundancy = self.measure_redundancy(state, asset).await?;
         Ok(v1::VideoDetail { redundancy: Some(redundancy), ..detail })
     }
@@ -86,11 +97,14 @@ impl Library {
     async fn read_detail(
         &self,
         caller: &Caller,
-        name: &str,
+        wanted: VideoRef<'_>,
         consistency: Consistency,
     ) -> Result<(v1::VideoDetail, StateRead, AssetRecord), Failure> {
         let (state, age_ms) = self.meta.read_with(consistency).await?;
-        let record = self.find_by_any_name(&state, caller, name).await?;
+        let record = match wanted {
+            VideoRef::Id(id) => find_video(&state.view(), caller, id)?,
+            VideoRef::Name(name) => self.find_by_any_name(&state, caller, name).await?,
+        };
         let view = state.view();
 
         let context = self.describe_context(&view, caller)?;

@@ -74,11 +74,9 @@ fn absent_part_of(node: &v1::NodeInfo) -> Option<String> {
 
     let id = NodeId(node.id);
     let is_away = node.status().is_silent() || node.status() == NodeState::Unknown;
-    if is_away {
-        return Some(id.to_string());
-    }
-    let Some(report) = node.report.as_ref() else {
-        return Some(id.to_string());
+    let report = match &node.report {
+        Some(report) if !is_away => report,
+        _ => return Some(id.to_string()),
     };
 
     let dirs = report.disks.iter().flat_map(|disks| &disks.dirs);

@@ -141,10 +141,8 @@ impl Media {
     /// Reads a byte range of a track like [`Self::read`]. For the original of an ended stream,
     /// reads its [`Self::recording`].
     pub fn read_file(self: &Arc<Self>, track: &Track, range: Range<u64>) -> ByteStream {
-        if track.kind != TrackKind::Original {
-            return self.read(track, range);
-        }
-        let Some(recording) = self.recording() else {
+        let recording = if track.kind == TrackKind::Original { self.recording() } else { None };
+        let Some(recording) = recording else {
             return self.read(track, range);
         };
 

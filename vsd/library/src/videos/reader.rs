@@ -296,11 +296,9 @@ impl StoredChunks for Stored<'_> {
             }
 
             let from_nodes = of.reader.chunk(client, part, chunk).boxed();
-            if part.tiered.is_none() {
-                return from_nodes.await;
-            }
-            let Some(list) = of.lists.get(&part.track) else {
-                return from_nodes.await;
+            let list = match of.lists.get(&part.track) {
+                Some(list) if part.tiered.is_some() => list,
+                _ => return from_nodes.await,
             };
             match reader.tiers.read(of.asset, list, listed).await {
                 Ok(bytes) => Ok(bytes),

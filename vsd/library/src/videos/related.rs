@@ -169,11 +169,12 @@ impl Library {
         relatives: &[Relative],
         sets_viewers: bool,
     ) -> Result<(), Failure> {
-        let state = self.meta.read().await?;
-        let view = state.view();
         if relatives.is_empty() {
             return Ok(());
         }
+
+        let state = self.meta.read().await?;
+        let view = state.view();
         let Some(film) = view.video(film)? else { return Ok(()) };
         let film_folder = film.folder();
         let audiences = Audiences::new(&view, wall_ms())?;

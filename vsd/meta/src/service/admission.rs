@@ -272,7 +272,8 @@ impl MetaNode {
                 Err(Reason::NodeInIncarnation { node, incarnation: me.incarnation }.into())
             }
             _ => {
-                let key = is_older.then_some(key_of(join)?);
+                let key = key_of(join)?;
+                let key = is_older.then_some(key);
                 let readmit = Command::NodeReadmit { node, addr: join.addr.clone(), key };
                 self.proposals.propose(CommandOrigin::Node, readmit).await?.into_result()
             }

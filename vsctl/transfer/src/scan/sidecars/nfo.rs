@@ -48,10 +48,12 @@ fn parse(text: &str) -> Result<Nfo, String> {
     let end_tag = format!("</{root}>");
     let mut blocks = text[start..].split_inclusive(&end_tag);
     let mut nfo = parse_block(blocks.next().unwrap_or_default())?;
+    if *root != "episodedetails" {
+        return Ok(nfo);
+    }
 
     // A file with several episodes has a block for each.
-    let further_max = if *root == "episodedetails" { EPISODES_MAX - 1 } else { 0 };
-    let further = blocks.take(further_max);
+    let further = blocks.take(EPISODES_MAX - 1);
     for next in further.map_while(|block| parse_block(block.trim_start()).ok()) {
         nfo.title = joined(nfo.title, " / ", next.title, TITLE_CHARS_MAX);
         nfo.plot = joined(nfo.plot, "\n\n", next.plot, DESCRIPTION_CHARS_MAX);

@@ -6,7 +6,7 @@
 //! - A [`MetaState`] is one consistent state and does not change. That of
 //!   [`linearizable_state`](NodeHost::linearizable_state) has everything that was acknowledged
 //!   before the call.
-//! - Answers are facts. A chunk is [`ReplicaState::Stored`] in the response to a query with
+//! - Responses are facts. A chunk is [`ReplicaState::Stored`] in the response to a query with
 //!   `verify_data` only if it was read and hashed after the query arrived;
 //!   [`put_chunk`](NodeHost::put_chunk) returns `Ok` only for a durable chunk. Anything else is
 //!   unknown or an error.

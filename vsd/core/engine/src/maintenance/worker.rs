@@ -338,11 +338,11 @@ fn batch_length(host: &impl MaintenanceHost) -> usize {
 /// Ends the pass, if it is still at `position`.
 fn end_pass(host: &impl MaintenanceHost, position: Option<ChunkKey>) {
     let last = host.with_state(|state| {
-        let is_current = state.is_pass_at(position);
-        if is_current {
-            state.end_pass(host.now(), host.wall_ms());
+        if !state.is_pass_at(position) {
+            return None;
         }
-        if is_current { state.scrub.last().cloned() } else { None }
+        state.end_pass(host.now(), host.wall_ms());
+        state.scrub.last().cloned()
     });
     if let Some(last) = &last {
         host.on_event(MaintenanceEvent::ScrubFinished(last));

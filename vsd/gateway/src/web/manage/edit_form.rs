@@ -170,9 +170,9 @@ impl VideoForm {
             edition: changed(details.edition.trim(), before.edition.trim()),
             extra_of: changed(details.extra_of.trim(), before.extra_of.trim()),
             series: changed(self.series.trim(), &before.series),
-            season: if self.season == before.season { None } else { self.season },
-            episode: if self.episode == before.episode { None } else { self.episode },
-            year: if self.year == before.year { None } else { self.year },
+            season: changed_number(self.season, before.season),
+            episode: changed_number(self.episode, before.episode),
+            year: changed_number(self.year, before.year),
             recorded: new_lines(&self.recorded, &before.recorded)
                 .first()
                 .map(|day| parse_date(day))
@@ -240,6 +240,10 @@ fn kind_field(chosen: Option<&str>) -> Markup {
             }
         }
     }
+}
+
+fn changed_number<T: PartialEq>(new: Option<T>, old: Option<T>) -> Option<T> {
+    if new == old { None } else { new }
 }
 
 fn changed(new: &str, old: &str) -> Option<String> {

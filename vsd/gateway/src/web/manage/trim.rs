@@ -118,7 +118,7 @@ pub(crate) async fn cut(
 
 async fn own_screen(gateway: &Gateway, call: &Call, name: &str) -> Result<Screen, Failure> {
     let video = own_video(gateway, call, name).await?;
-    Screen::of(gateway, call, &video.id, PlayerContext::Trimming).await
+    Screen::of(gateway, call, video.video_id()?.into(), PlayerContext::Trimming).await
 }
 
 fn show(call: &Call, screen: &Screen, form: &TrimForm, note: Markup) -> Response {

@@ -10,10 +10,11 @@ const FIRST_YEAR: u32 = 1_900;
 
 /// An episode as `Episode 10 · Ebb`, since its series and season stand beside it.
 pub(crate) fn short_title(video: &v1::Video) -> String {
-    let parts = video.parts();
     if video.series.is_empty() {
         return video.title.clone();
     }
+
+    let parts = video.parts();
     let is_dated = video.season >= Some(FIRST_YEAR);
     let episode = match video.episode {
         Some(episode) if !is_dated => episode,

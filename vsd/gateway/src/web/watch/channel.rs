@@ -108,7 +108,7 @@ impl ChannelView {
         let current = channel.current.as_ref().map(|stream| &stream.video);
 
         let screen = match if is_recording { Some(&channel.last_recording) } else { current } {
-            Some(video) => Some(Screen::of(gateway, call, video, context).await?),
+            Some(video) => Some(Screen::of(gateway, call, video.into(), context).await?),
             None => None,
         };
         Ok(Self { channel, screen, is_recording })

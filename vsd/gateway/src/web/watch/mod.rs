@@ -17,6 +17,7 @@ use serde::Deserialize;
 use uuid::Uuid;
 use vs_core::{
     error::{ErrorCode, Failure},
+    id::VideoId,
     unit::format_length,
 };
 use vs_library::naming::VideoKind;
@@ -47,7 +48,7 @@ pub(crate) async fn page(
     InPath(name): InPath,
     Params(list): Params<ClipList>,
 ) -> Reply {
-    let screen = Screen::of(&gateway, &call, &name, PlayerContext::Page).await?;
+    let screen = Screen::of(&gateway, &call, name.as_str().into(), PlayerContext::Page).await?;
     let video = &screen.video;
     let queue = match in_playlist(&gateway, &call, video, list).await? {
         Some(queue) => queue,
@@ -73,7 +74,7 @@ pub(crate) async fn embedded(
     call: Call,
     InPath(id): InPath<Uuid>,
 ) -> Reply {
-    let screen = Screen::of(&gateway, &call, &id.to_string(), PlayerContext::Embedded).await?;
+    let screen = Screen::of(&gateway, &call, VideoId(id).into(), PlayerContext::Embedded).await?;
     Ok(screen.frame(&screen.video.title).embedded(&call, screen.markup.clone()))
 }
 

@@ -43,7 +43,7 @@ pub(crate) async fn embedded(
     let video = named.or(playlist.videos.first().copied());
     let video = video
         .ok_or_else(|| Failure::new(ErrorCode::NotFound, "this playlist has no videos yet"))?;
-    let screen = Screen::of(&gateway, &call, &video.to_string(), PlayerContext::Embedded).await?;
+    let screen = Screen::of(&gateway, &call, video.into(), PlayerContext::Embedded).await?;
     let v1::Neighbours { number, count, previous, next } =
         library.neighbours_in(&call.caller, &playlist, video)?;
 

@@ -5,6 +5,7 @@ use vs_core::{error::Failure, state::NodeState};
 use vs_wire::v1::{self, Consistency, StreamState, VideoStatus};
 use vsd_base::call::Call;
 use vsd_core_state::meta::table::Role;
+use vsd_library::videos::find::VideoRef;
 use vsd_meta::service::cluster_view::addrs_with_role;
 
 use super::{
@@ -46,13 +47,13 @@ impl Screen {
     pub(crate) async fn of(
         gateway: &Gateway,
         call: &Call,
-        name: &str,
+        wanted: VideoRef<'_>,
         context: PlayerContext,
     ) -> Result<Self, Failure> {
         let caller = &call.caller;
         let library = gateway.library();
         let state = library.freshest().await;
-        let mut detail = library.detail(caller, name, Consistency::Stale).await?;
+        let mut detail = library.detail_of(caller, wanted, Consistency::Stale).await?;
         library.add_audience(caller, &mut detail)?;
         let video = detail.video.take().unwrap_or_default();
         let id = video.video_id()?;

@@ -1,4 +1,4 @@
-//! What whisper.cpp is given, and what is made of its response.
+//! What whisper.cpp is given, and what is made of its output.
 
 use vs_core::{error::ErrorCode, media::language::LanguageTag};
 use vsd_base::config::Config;

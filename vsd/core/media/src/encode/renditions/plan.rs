@@ -179,15 +179,16 @@ impl Plan {
 
     /// About how much of the source a run decodes in vain if it begins with this piece.
     pub(super) fn lead_in_us(&self, piece: u32) -> u64 {
+        if self.is_audio() {
+            return 0;
+        }
+
         let start_us = self.start_us(piece);
         let can_begin = |at: &&Boundary| match at.start {
             FragmentStart::Key => at.time_us <= start_us,
             FragmentStart::RecoveryPoint => at.time_us < start_us,
             FragmentStart::Dependent => false,
         };
-        if self.is_audio() {
-            return 0;
-        }
         let begin = self.source.boundaries.iter().rfind(can_begin);
         begin.map_or(0, |at| start_us - at.time_us)
     }
