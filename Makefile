@@ -142,7 +142,7 @@ test:
 endif
 
 check: need lint
-	@$(TEST) quick $(ONLY)
+	@$(TEST) quick
 
 browsers: need-tests test-build
 	@.dev/need.sh browsers

@@ -3,7 +3,7 @@
 #
 #   test.sh demo [WORDS]    on the demo's build: the quick tests, and a story for each main subject
 #   test.sh all [WORDS]     on the optimised build: all tests
-#   test.sh quick [WORDS]   on the optimised build: the tests that start no process of vsd
+#   test.sh quick           on the optimised build: the tests that start no process of vsd
 #
 # With WORDS, it runs those of all tests that the words select: see man/guide/internals/contributing.md.
 # It uses cargo-nextest, and plain `cargo test` where that is missing. Both take the same arguments.
@@ -102,13 +102,17 @@ add_step() {
 sum_of() { sed -nE "$1" "$2" | awk '{ sum += $1 } END { print sum + 0 }'; }
 
 # rust_tests NAME CARGO-ARGUMENTS -- FILTERS
-rust_tests() {
-  local name=$1 status=0 report=$scratch/report total failures
-  shift
+rust_tests() { rust_tests_in "$PWD" "$profile" "$@"; }
+
+# rust_tests_in WORKSPACE PROFILE NAME CARGO-ARGUMENTS -- FILTERS
+rust_tests_in() {
+  local root=$1 profile=$2 name=$3 status=0 report=$scratch/report total failures
+  shift 3
+  set -- --manifest-path "$root/Cargo.toml" --target-dir "$target" "$@"
   : >"$report"
 
   if command -v cargo-nextest >/dev/null; then
-    local junit=${workspace_root:-.}/target/nextest/default/junit.xml
+    local junit=$root/target/nextest/default/junit.xml
     rm -f "$junit"
     cargo nextest run --config-file .config/nextest.toml --cargo-profile "$profile" --test-threads "$jobs" "$@" || status=$?
     [ ! -e "$junit" ] || cp "$junit" "$report"
@@ -131,21 +135,27 @@ browser_tests() {
   timeout --foreground 40m node --test --test-concurrency="$jobs" --test-reporter=spec --test-reporter-destination=stdout \
     --test-reporter=tap --test-reporter-destination="$report" "$@" || status=$?
   add_step "browser tests" $status "$(sum_of 's/^# pass //p' "$report")" "$(sum_of 's/^# (fail|cancelled) //p' "$report")"
+
+  # Node does not count a skipped test as passed. Those that are left to `make browsers` are like ignored Rust tests.
+  local skips
+  skips=$(grep ' # SKIP' "$report" | grep -v 'make browsers') || return 0
+  echo "error: the browser tests may skip nothing here: $skips" >&2
+  failed=$((failed + 1))
 }
 
 # simulator_tests FILTERS: the injected bugs are off unless a test turns one on, so one build serves all its tests.
 simulator_tests() {
-  local manifest workspace_root profile="test"
+  local manifest
   manifest=$(.dev/mutants.sh copy) || { echo "error: a patch no longer applies: see tests/mutants/README.md" >&2 && exit 1; }
-  workspace_root=$(dirname "$manifest")
-  rust_tests "simulator tests" --manifest-path "$manifest" --target-dir "$target" "${with_all_features[@]}" \
+  rust_tests_in "$(dirname "$manifest")" test "simulator tests" "${with_all_features[@]}" \
     --package vs-sim --features vs-sim/mutants --lib -- "$@"
 }
 
 # crate_tests PACKAGE FILTERS
 crate_tests() {
-  local package=$1 targets=(--lib)
+  local package=$1 targets=()
   shift
+  [ "$package" = vs-drift ] || targets+=(--lib)
   if [ -n "${test_programs[$package]:-}" ]; then
     targets+=(--test "${test_programs[$package]}")
     build_programs
@@ -170,6 +180,17 @@ all_tests() {
   simulator_tests
 }
 
+# matching_tests NAME TARGETS WORDS: a mistyped word must not go unnoticed beside one that selects tests.
+matching_tests() {
+  local name=$1 targets=$2 word listed
+  shift 2
+  listed=$(cargo test --profile "$profile" "${workspace[@]}" "$targets" --quiet -- --list)
+  for word; do
+    [[ $listed == *"$word"* ]] || { echo "error: \`$word\` selects no test; tests/README.md lists the subjects" >&2 && exit 2; }
+  done
+  rust_tests "$name" "${workspace[@]}" "$targets" -- "$@"
+}
+
 # Builds only what the words need.
 selected_tests() {
   local word first rest subjects=() browser_files=() anywhere=()
@@ -186,8 +207,8 @@ selected_tests() {
   done
 
   [ $((${#subjects[@]} + ${#browser_files[@]} + ${#anywhere[@]})) = 0 ] || build_programs
-  [ ${#subjects[@]} = 0 ] || rust_tests "black-box tests" "${workspace[@]}" --test black-box -- "${subjects[@]}"
-  [ ${#anywhere[@]} = 0 ] || rust_tests "Rust tests" "${workspace[@]}" --tests -- "${anywhere[@]}"
+  [ ${#subjects[@]} = 0 ] || matching_tests "black-box tests" --test=black-box "${subjects[@]}"
+  [ ${#anywhere[@]} = 0 ] || matching_tests "Rust tests" --tests "${anywhere[@]}"
   [ ${#browser_files[@]} = 0 ] || browser_tests "${browser_files[@]}"
 }
 

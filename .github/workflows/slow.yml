@@ -31,3 +31,5 @@ jobs:
       - run: apt-get update && apt-get install --no-remove -y espeak-ng
         if: matrix.target == 'speech'
       - run: make need-tests ${{ matrix.target }}
+        env:
+          VS_FORBID_SKIPS: "1"

@@ -4,30 +4,42 @@ use std::{collections::BTreeSet, process::Command};
 
 use vs_tests::{program::run, repo};
 
-const LISTS: [&str; 2] = [".config/nextest.toml", ".dev/test.sh"];
+const LISTS: [&str; 3] = [".config/nextest.toml", ".dev/test.sh", "Makefile"];
+
+/// Whether a filter such as `moves::scaling::a_node` names a module, and the beginning of a function in it.
+fn selects_a_test(filter: &str, sources: &[String]) -> bool {
+    let (path, function) = filter.rsplit_once("::").unwrap_or_default();
+    // A module named `tests` is often part of its parent's file.
+    let modules = path.split("::").filter(|module| *module != "tests");
+    let path: String = modules.map(|module| format!("/{module}")).collect();
+
+    let is_in_module = |name: &&String| {
+        name.contains(&format!("{path}/")) || name.ends_with(&format!("{path}.rs"))
+    };
+    let mut texts = sources.iter().filter(is_in_module).filter_map(|name| repo::text(name));
+    texts.any(|text| text.contains(&format!("fn {function}")))
+}
 
 /// A renamed test would lose its place in a list unnoticed, since a filter may match nothing.
 #[test]
 fn every_listed_test_exists() {
     let mut sources = repo::files();
     sources.retain(|name| name.ends_with(".rs"));
-    let sources: String = sources.iter().filter_map(|name| repo::text(name)).collect();
 
     let mut missing = Vec::new();
     for list in LISTS {
         let text = repo::text(list).expect("the list exists");
         let code = text.lines().filter(|line| !line.trim_start().starts_with('#'));
-        let words =
-            code.flat_map(|line| line.split(|c: char| !c.is_alphanumeric() && !"_:".contains(c)));
+        let words = code.flat_map(|line| line.split([' ', '\t', '(', ')']));
 
-        // The script's own logic has patterns such as `vs-sim::`, which end with their only `::`.
-        let is_path = |word: &&str| word.trim_matches(':').contains("::");
-        for path in words.filter(is_path) {
-            let exists = |part: &str| {
-                sources.contains(&format!("mod {part}")) || sources.contains(&format!("fn {part}"))
-            };
-            if !path.split("::").all(exists) {
-                missing.push(format!("{list}: {path}"));
+        // Crates, and the patterns of the script, are no filters.
+        let is_filter = |word: &&str| {
+            word.contains("::")
+                && word.chars().all(|c| c.is_ascii_alphanumeric() || "_:".contains(c))
+        };
+        for filter in words.filter(is_filter) {
+            if !selects_a_test(filter, &sources) {
+                missing.push(format!("{list}: {filter}"));
             }
         }
     }
