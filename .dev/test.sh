@@ -180,15 +180,15 @@ all_tests() {
   simulator_tests
 }
 
-# matching_tests NAME TARGETS WORDS: a mistyped word must not go unnoticed beside one that selects tests.
+# matching_tests NAME TARGET-FLAG WORDS: a mistyped word must not go unnoticed beside one that selects tests.
 matching_tests() {
-  local name=$1 targets=$2 word listed
+  local name=$1 target_flag=$2 word listed
   shift 2
-  listed=$(cargo test --profile "$profile" "${workspace[@]}" "$targets" --quiet -- --list)
+  listed=$(cargo test --profile "$profile" "${workspace[@]}" "$target_flag" --quiet -- --list)
   for word; do
     [[ $listed == *"$word"* ]] || { echo "error: \`$word\` selects no test; tests/README.md lists the subjects" >&2 && exit 2; }
   done
-  rust_tests "$name" "${workspace[@]}" "$targets" -- "$@"
+  rust_tests "$name" "${workspace[@]}" "$target_flag" -- "$@"
 }
 
 # Builds only what the words need.

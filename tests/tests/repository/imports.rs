@@ -81,7 +81,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "service",
         ],
     ),
-    ("vsd/src", &["cli", "commands", "port", "grpc", "dev"]),
+    ("vsd/src", &["cli", "commands", "port", "grpc", "dev", "readiness"]),
     ("vsctl/src", &["names", "cli", "commands", "guess", "help", "completion", "tables"]),
     (
         "vsctl/console/src",
