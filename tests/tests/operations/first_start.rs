@@ -41,7 +41,9 @@ fn a_directory_with_chunks_cannot_be_forgotten() {
 
     node.stop(Signal::SIGTERM);
     node.add_setting("storage.dirs=");
-    node.tools().shell(node.vsd(&["serve"]).after("have copies: ")).ok();
+    let refused = node.vsd(&["serve"]);
+    refused.fails(3, "VS-E0301").says(&["configuration file with --config"]);
+    node.tools().shell(refused.after("have copies: ")).ok();
     node.restart();
 
     // The directory was given up, so what is reported is the video whose only chunks it had.

@@ -75,6 +75,12 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
         None => format!("cp -a {from} NEW_DIR, and add NEW_DIR to storage.dirs"),
     };
 
+    let how_to_keep = if config.storage.dirs.is_empty() {
+        "pass the node's configuration file with --config, or set"
+    } else {
+        "set"
+    };
+
     Err(Failure::new(
         ErrorCode::Config,
         format!("{} holds chunks of this node and is not in storage.dirs", first.display()),
@@ -83,7 +89,7 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
     .because(format!("to retire it, move its data: {how_to_move}"))
     .because("to empty it onto the other disks, list it in storage.dirs and in storage.drain_dirs")
     .because(format!("to discard its chunks, if other nodes have copies: touch {retired}"))
-    .hint(format!("to keep using it, set under [storage]: dirs = {line}")))
+    .hint(format!("to keep using it, {how_to_keep} under [storage]: dirs = {line}")))
 }
 
 /// For two directories with one key: checks that `copy`, which is new to the node, has all of

@@ -124,7 +124,7 @@ impl From<MetaError> for Failure {
             MetaError::Removed { member, .. } => {
                 failure.because(format!("the cluster is still running at {member}")).hint(format!(
                     "connect to another node with `--endpoint {member}`. To add this one again, stop it and paste \
-                     the line of `vsctl node add` there, or run `vsd rejoin {member}`"
+                     the line of `vsctl --endpoint {member} node add` there, or run `vsd rejoin {member}`"
                 ))
             }
             MetaError::NoQuorum(call) => {
@@ -185,5 +185,13 @@ mod tests {
             let failure = Failure::from(refusal.after_unanswered(Duration::from_secs(1)));
             assert!(format!("{failure:?}").contains("may have been"), "{failure:?}");
         }
+    }
+
+    /// Without an endpoint of its own, the command would get that of the removed node.
+    #[test]
+    fn a_removed_node_is_added_again_through_a_member() {
+        let removed = MetaError::Removed { node: NodeId(1), member: "b:2".to_owned() };
+        let failure = format!("{:?}", Failure::from(removed));
+        assert!(failure.contains("`vsctl --endpoint b:2 node add`"), "{failure}");
     }
 }
