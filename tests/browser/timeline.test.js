@@ -26,7 +26,8 @@ async function scrollAndComeBack(page) {
   assert((await page.getByLabel('Select', { exact: true }).boundingBox()).y >= 0, 'Select stays in reach');
   const { y } = await tile.boundingBox();
   await Promise.all([page.waitForEvent('load'), tile.tap()]);
-  await page.waitForFunction(() => document.querySelector('video').played.length);
+  // The list reloads only if the player has noted that the video played, which it does a moment after the first frame.
+  await page.waitForFunction(() => Number(sessionStorage.getItem('watching-changed-at')) > performance.timeOrigin);
 
   await page.keyboard.press('Backspace');
   await awaitReload(page);
