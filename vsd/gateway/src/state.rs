@@ -190,6 +190,15 @@ impl Gateway {
         self.node.shutdown.clone()
     }
 
+    /// The number of ways in which others can still watch the video.
+    pub(crate) async fn count_exposures(
+        &self,
+        caller: &Caller,
+        video: VideoId,
+    ) -> Result<usize, Failure> {
+        Ok(self.access.list_exposures(caller, video.into()).await?.items.len())
+    }
+
     /// The zone in which pages show times, and in which a time without an offset is read.
     pub(crate) fn time_zone(&self) -> TimeZone {
         self.operations.config.node.time_zone().unwrap_or(TimeZone::UTC)

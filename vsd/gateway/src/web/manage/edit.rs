@@ -168,14 +168,7 @@ async fn page_after(
 
     let before = VideoForm::of(video);
     let changes_audience = form.new_viewers(&before).is_some() || form.folder != before.folder;
-    if changes_audience
-        && !gateway
-            .access
-            .list_exposures(&call.caller, video.video_id()?.into())
-            .await?
-            .items
-            .is_empty()
-    {
+    if changes_audience && gateway.count_exposures(&call.caller, video.video_id()?).await? > 0 {
         return Ok(urls::exposures_page(&video.id));
     }
     Ok(urls::watch_page(call, &video.id))
@@ -290,7 +283,7 @@ async fn forms(
     let back = urls::watch_page(call, &video.id);
     let related =
         gateway.library().list_related(&call.caller, std::slice::from_ref(&video.id)).await?;
-    let exposed = gateway.access.list_exposures(&call.caller, id.into()).await?.items.len();
+    let exposed = gateway.count_exposures(&call.caller, id).await?;
     let history = gateway.library().view_history(&call.caller, id)?;
 
     Ok(html! {

@@ -186,13 +186,7 @@ pub(crate) async fn change(
     };
 
     let video = gateway.library().change(&call, &name, change, false).await?;
-    if form.action == "trash"
-        && !gateway
-            .access
-            .list_exposures(&call.caller, video.video_id()?.into())
-            .await?
-            .items
-            .is_empty()
+    if form.action == "trash" && gateway.count_exposures(&call.caller, video.video_id()?).await? > 0
     {
         return Ok(Redirect::to(&urls::exposures_page(&video.id)).into_response());
     }
