@@ -39,11 +39,11 @@ fn adding_a_tier_says_what_is_wrong_and_takes_no_prefix_that_is_in_use() {
         .fails(2, "VS-E0201")
         .says(&["--url"]);
     fs::write(tools.home().join("wrong"), s3.variables().join("\n") + "0").expect("it is written");
-    let refused = add("s3://films/a", &format!("{url} --credentials-file wrong"));
-    refused.fails(3, "VS-E0301").says(&["credentials"]);
-    // Garage does not tell a wrong signature from a missing permission, and MinIO does.
-    let reasons = ["denied access", "rejected the credentials"];
-    assert!(reasons.iter().any(|reason| refused.err.contains(reason)), "{refused}");
+    // Garage does not tell a wrong signature from a missing permission, and the others do.
+    let reason = if s3.name == "garage" { "denied access" } else { "rejected the credentials" };
+    add("s3://films/a", &format!("{url} --credentials-file wrong"))
+        .fails(3, "VS-E0301")
+        .says(&[reason, "credentials"]);
 
     proxy.set(Mode::WrongClock);
     add("s3://films/a", &s3.flags_through(proxy.port)).fails(3, "VS-E0301").says(&["clock"]);
