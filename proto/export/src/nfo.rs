@@ -6,6 +6,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use vs_client::cli::local_files::sync_name;
 use vs_core::{error::Failure, hash::Hash, subtitles::escape};
 use vs_library::{
     artwork::series_folder,
@@ -100,7 +101,9 @@ impl NfoFile {
     fn replace(&self) -> io::Result<()> {
         let temporary = self.path.with_extension("nfo.v-stack.part");
         fs::write(&temporary, &self.text)?;
-        fs::rename(&temporary, &self.path)
+        fs::File::open(&temporary)?.sync_all()?;
+        fs::rename(&temporary, &self.path)?;
+        sync_name(&self.path)
     }
 }
 

@@ -4,15 +4,18 @@
 
 use std::{
     collections::HashSet,
-    fs::{DirBuilder, Permissions},
+    fs::{self, File, Permissions},
     io,
-    os::unix::fs::{DirBuilderExt, PermissionsExt},
+    os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
     time::{Duration, SystemTime},
 };
 
 use tempfile::NamedTempFile;
-use vs_client::cli::rename::rename_no_replace;
+use vs_client::cli::{
+    local_files::{create_folders, folder_of, sync_name},
+    rename::rename_no_replace,
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -48,8 +51,13 @@ pub fn lower_case(path: &Path) -> String {
 
 /// Only the owner may enter the folders that are made for it, since a backup has private videos too.
 pub fn create_beside(path: &Path) -> Result<NamedTempFile, Failure> {
-    let folder = path.parent().unwrap_or(path);
-    let created = DirBuilder::new().recursive(true).mode(0o700).create(folder).and_then(|()| {
+    let folder = folder_of(path);
+    let close_to_others = |new: &Path| {
+        // Some file systems have no modes.
+        let _ = fs::set_permissions(new, Permissions::from_mode(0o700));
+        Ok(())
+    };
+    let created = create_folders(folder, close_to_others).and_then(|()| {
         let mut builder = tempfile::Builder::new();
         builder.prefix(".vsctl-").suffix(".part").permissions(Permissions::from_mode(0o666));
         builder.tempfile_in(folder)
@@ -66,7 +74,22 @@ pub fn publish(file: NamedTempFile, path: &Path, modified_ms: u64) -> Result<(),
             .set_modified(SystemTime::UNIX_EPOCH + Duration::from_millis(modified_ms));
     }
     file.as_file().sync_all().map_err(|error| file_error(path, "write", &error))?;
-    rename_no_replace(file.path(), path).map_err(|error| file_error(path, "write", &error))
+    let renamed = rename_no_replace(file.path(), path).and_then(|()| sync_name(path));
+    renamed.map_err(|error| file_error(path, "write", &error))
+}
+
+/// Creates a folder and its missing parents durably.
+pub fn create_folder(folder: &Path) -> Result<(), Failure> {
+    create_folders(folder, |_| Ok(())).map_err(|error| file_error(folder, "create", &error))
+}
+
+/// Makes a file durable that was found complete. Whatever wrote it may not have synced it.
+pub fn sync_present(path: &Path) -> Result<(), Failure> {
+    match File::open(path).and_then(|file| file.sync_all()).and_then(|()| sync_name(path)) {
+        // A disc or another read-only medium has nothing to sync.
+        Err(error) if error.kind() == io::ErrorKind::InvalidInput => Ok(()),
+        synced => synced.map_err(|error| file_error(path, "sync", &error)),
+    }
 }
 
 pub async fn content_of(path: &Path) -> Result<Content, Failure> {
@@ -101,7 +124,9 @@ impl TakenPaths {
             if path.symlink_metadata().is_err() {
                 return Destination::Free(path);
             }
-            if has_content(&path, content.bytes, content.sha256).await {
+            if has_content(&path, content.bytes, content.sha256).await
+                && sync_present(&path).is_ok()
+            {
                 return Destination::Present(path);
             }
         }

@@ -11,6 +11,7 @@ pub(crate) mod exit;
 pub mod file_system;
 pub mod flags;
 pub(crate) mod hints;
+pub mod local_files;
 pub mod man;
 pub mod marker;
 pub mod names;

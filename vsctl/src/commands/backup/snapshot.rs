@@ -2,7 +2,13 @@
 
 use std::{io::Write, path::Path};
 
-use vs_client::{cli::rename::rename_no_replace, connect::Client};
+use vs_client::{
+    cli::{
+        local_files::{folder_of, sync_name},
+        rename::rename_no_replace,
+    },
+    connect::Client,
+};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
@@ -42,9 +48,7 @@ pub(crate) async fn save(node: Option<NodeId>, file: &Path, app: &App) -> anyhow
 /// synced. Returns its size.
 async fn download(client: &Client, file: &Path, app: &App) -> Result<u64, Failure> {
     let failed = |error| file_error(file, "write", &error);
-    let folder =
-        file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let mut partial = tempfile::NamedTempFile::new_in(folder).map_err(failed)?;
+    let mut partial = tempfile::NamedTempFile::new_in(folder_of(file)).map_err(failed)?;
 
     let mut stream = app
         .call_node("SaveSnapshot", client.operations().save_snapshot(v1::SaveSnapshotRequest {}))
@@ -58,6 +62,6 @@ async fn download(client: &Client, file: &Path, app: &App) -> Result<u64, Failur
     }
 
     partial.as_file().sync_all().map_err(failed)?;
-    rename_no_replace(partial.path(), file).map_err(failed)?;
+    rename_no_replace(partial.path(), file).and_then(|()| sync_name(file)).map_err(failed)?;
     Ok(bytes)
 }

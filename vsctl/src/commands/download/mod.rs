@@ -2,7 +2,6 @@
 
 use std::{
     collections::{HashMap, HashSet},
-    fs,
     io::{self, IsTerminal},
     path::{Path, PathBuf},
     sync::Arc,
@@ -24,7 +23,7 @@ use vs_export::{
     names,
     nfo::{self, NfoFile},
     salvage::salvaged_name,
-    written_files::file_error,
+    written_files::{create_folder, sync_present},
 };
 use vs_library::{
     file_names::{path_in_series_folder, paths_beside},
@@ -90,14 +89,14 @@ pub(crate) struct DownloadArgs {
     /// Save what is readable as NAME.salvaged.EXT
     #[arg(long, conflicts_with_all = ["all", "resume"])]
     salvage: bool,
-    /// Hash a derived original as a whole too (slower)
+    /// Read the file back and hash all of it (slower)
     #[arg(long)]
     whole_hash: bool,
 }
 
 impl DownloadArgs {
     fn verification(&self) -> Verification {
-        if self.whole_hash { Verification::WholeFile } else { Verification::Chunks }
+        if self.whole_hash { Verification::ReadBack } else { Verification::Chunks }
     }
 }
 
@@ -130,7 +129,7 @@ pub(crate) async fn run(args: DownloadArgs, app: &App) -> anyhow::Result<Exit> {
         }
         ([id], Some(folder)) if args.salvage => {
             if !app.dry_run {
-                fs::create_dir_all(folder).map_err(|error| file_error(folder, "create", &error))?;
+                create_folder(folder)?;
             }
             return download_one(id, Some(&folder.join("")), &args, app).await;
         }
@@ -371,6 +370,8 @@ async fn download_verified(
             verification: args.verification(),
         };
         write_file(&reader, &source, &dest, mode, app).await?;
+    } else {
+        sync_present(&dest)?;
     }
 
     if !app.dry_run {
@@ -476,7 +477,7 @@ async fn download_by_title(
     let manifest = reader.manifest();
     let root = args.to.as_deref().unwrap_or(Path::new("."));
     if Source::is_joined(&manifest, &args.track) && !app.dry_run {
-        fs::create_dir_all(root).map_err(|error| file_error(root, "create", &error))?;
+        create_folder(root)?;
     }
     let source = Source::open(&reader, &args.track, root, app).await?;
     let track = source.track();
@@ -607,12 +608,14 @@ async fn write_unless_there(
         if !app.dry_run
             && let Some(folder) = dest.parent()
         {
-            fs::create_dir_all(folder).map_err(|error| file_error(folder, "create", &error))?;
+            create_folder(folder)?;
         }
         // A plain NAME.part may be the file of another program.
         let part_suffix = &format!(".{}.part", short_id(&reader.manifest().video.id));
         let mode = WriteMode { resume: true, force: false, part_suffix, verification };
         write_file(reader, source, dest, mode, app).await?;
+    } else {
+        sync_present(dest)?;
     }
     Ok(is_complete)
 }

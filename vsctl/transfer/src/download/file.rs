@@ -1,7 +1,7 @@
 //! Writes a track to a file or to standard output.
 //!
 //! The bytes go to `DEST.part`, which is renamed to DEST once it is verified and synced, so DEST is
-//! complete or missing. A derived original is [verified by its chunks](super::parallel), and any
+//! complete or missing. Success follows the sync of its folder. A derived original is [verified by its chunks](super::parallel), and any
 //! other track by its SHA-256. The fetched chunks themselves are hashed only to find a wrong one
 //! after that check has failed. A pipe cannot take bytes back, so there each is hashed before it is
 //! written.
@@ -15,7 +15,7 @@ use std::{
 use futures::TryStreamExt;
 use tracing::debug;
 use vs_client::{
-    cli::rename::rename_no_replace,
+    cli::{local_files::sync_name, rename::rename_no_replace},
     connect::chunk::{ChunkCheck, ChunkClient},
 };
 use vs_core::{
@@ -82,6 +82,8 @@ pub enum Verification {
     Chunks,
     /// By the SHA-256 of the whole file, which does not rely on the proof of the original.
     WholeFile,
+    /// Likewise, and then once more by what the disk returns.
+    ReadBack,
 }
 
 /// Writes the track to `DEST.part`, and renames that to DEST once it is verified and synced.
@@ -109,15 +111,19 @@ pub async fn to_file(
     let _ = file.file.set_modified(UNIX_EPOCH + Duration::from_millis(modified_ms));
 
     file.sync()?;
+    file.check_length(source.track.bytes)?;
+    if mode.verification == Verification::ReadBack {
+        file.read_back(source.track.sha256).await?;
+    }
     check_is_at(&file.file, &part)?;
     put_in_place(&part, dest, mode.force)?;
     Ok(())
 }
 
-/// Renames the finished file, without `force` only if DEST still does not exist.
+/// Renames the finished file durably, without `force` only if DEST still does not exist.
 pub fn put_in_place(part: &Path, dest: &Path, force: bool) -> Result<(), Failure> {
     let renamed = if force { fs::rename(part, dest) } else { rename_no_replace(part, dest) };
-    renamed.map_err(|error| match error.kind() {
+    renamed.and_then(|()| sync_name(dest)).map_err(|error| match error.kind() {
         io::ErrorKind::AlreadyExists => exists(dest),
         _ => file_error(dest, "write", &error),
     })

@@ -38,7 +38,7 @@ pub(super) fn open_locked(part: &Path, resume: bool) -> Result<File, Failure> {
     }
 }
 
-/// Fails unless the path still leads to this file. An earlier release removes a file without its lock.
+/// Fails unless the path still leads to this file. Other programs remove a file without its lock.
 pub(super) fn check_is_at(file: &File, part: &Path) -> Result<(), Failure> {
     let identity = |metadata: fs::Metadata| (metadata.dev(), metadata.ino());
     let own = file.metadata().map_err(|error| file_error(part, "read", &error))?;

@@ -10,6 +10,7 @@ use std::{
 };
 
 use bytes::Bytes;
+use nix::fcntl::{PosixFadviseAdvice, posix_fadvise};
 use tokio::{sync::mpsc, task};
 use vs_client::cli::direct_io::{DIRECT_ALIGNMENT, open_for_direct_writes, suits_direct_writes};
 use vs_core::{
@@ -17,7 +18,7 @@ use vs_core::{
     hash::{Hash, Hasher},
     pool::transfer_buffer,
 };
-use vs_export::written_files::file_error;
+use vs_export::written_files::{content_of, file_error};
 
 /// After this many bytes the disk is told to write them, so that little is left for the last sync.
 const WRITE_BACK_BYTES: usize = 16 << 20;
@@ -117,6 +118,33 @@ impl PartFile {
     pub(crate) fn sync(&mut self) -> Result<(), Failure> {
         self.end_write_back()?;
         self.file.sync_all().map_err(|error| self.write_error(&error))
+    }
+
+    /// Fails if another program has cut the file short, or added to it.
+    pub(crate) fn check_length(&mut self, bytes: u64) -> Result<(), Failure> {
+        match self.rewind()? {
+            length if length == bytes => Ok(()),
+            length => Err(self.changed(format!("it has {length} bytes instead of {bytes}"))),
+        }
+    }
+
+    /// Reads the synced file from the disk, and compares its hash.
+    pub(crate) async fn read_back(&self, sha256: Hash) -> Result<(), Failure> {
+        // Without this, the bytes would come from the page cache. Not every file system takes advice.
+        let _ = posix_fadvise(&self.file, 0, 0, PosixFadviseAdvice::POSIX_FADV_DONTNEED);
+
+        if content_of(&self.path).await?.sha256 == sha256 {
+            return Ok(());
+        }
+        Err(self.changed("reading it back gives another SHA-256".to_owned()))
+    }
+
+    fn changed(&self, why: String) -> Failure {
+        let what = format!("{} does not hold what was downloaded", self.path.display());
+        Failure::new(ErrorCode::LocalFile, what)
+            .because(why)
+            .because("another program has changed it, or its disk is faulty")
+            .hint("run the same command again")
     }
 
     /// The kernel reports a failed write to one sync only, so no result of one may be dropped.
@@ -225,17 +253,37 @@ mod tests {
 
     use super::*;
 
+    fn part_file(dir: &tempfile::TempDir, content: &[u8]) -> PartFile {
+        let path = dir.path().join("a.part");
+        fs::write(&path, content).unwrap();
+        PartFile::new(File::options().read(true).write(true).open(&path).unwrap(), path)
+    }
+
+    #[test]
+    fn a_file_of_another_length_is_refused() {
+        let dir = tempfile::tempdir().unwrap();
+        let mut file = part_file(&dir, b"aaa");
+        assert_eq!([2, 3, 4].map(|bytes| file.check_length(bytes).is_ok()), [false, true, false]);
+    }
+
+    #[tokio::test]
+    async fn reading_back_finds_a_changed_byte() {
+        let dir = tempfile::tempdir().unwrap();
+        let file = part_file(&dir, b"aaa");
+        file.read_back(Hash::of(b"aaa")).await.unwrap();
+
+        fs::write(&file.path, b"aba").unwrap();
+        assert_eq!(file.read_back(Hash::of(b"aaa")).await.unwrap_err().code, ErrorCode::LocalFile);
+    }
+
     #[test]
     fn resume_verifies_and_truncates_the_partial_file() {
         let dir = tempfile::tempdir().unwrap();
-        let path = dir.path().join("a.part");
-        fs::write(&path, b"aaabbbXX").unwrap();
-        let file = File::options().read(true).write(true).open(&path).unwrap();
-        let mut file = PartFile::new(file, path.clone());
+        let mut file = part_file(&dir, b"aaabbbXX");
         let mut sink = Sink::File(&mut file);
         assert!(sink.skip_if_present(3, &Hash::of(b"aaa")).unwrap().is_some());
         assert!(sink.skip_if_present(3, &Hash::of(b"ccc")).unwrap().is_none());
         sink.write(b"ccc").unwrap();
-        assert_eq!(fs::read(&path).unwrap(), b"aaaccc");
+        assert_eq!(fs::read(&file.path).unwrap(), b"aaaccc");
     }
 }
