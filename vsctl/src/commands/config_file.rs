@@ -11,6 +11,7 @@ use toml_edit::{DocumentMut, Item, Table, TableLike, value};
 use vs_client::cli::{
     config_file::{self, Config, ContextSettings},
     flags::{Program, endpoints},
+    local_files::{create_folders, folder_of, inherit_owner},
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
@@ -152,8 +153,7 @@ impl ConfigFile {
     /// Replaces the file atomically.
     pub(crate) fn save(&self) -> Result<(), Failure> {
         let fail = |error: std::io::Error| file_error(&self.path, "write", &error);
-        let folder = self.path.parent().unwrap_or(Path::new("."));
-        fs::create_dir_all(folder).map_err(fail)?;
+        create_folders(folder_of(&self.path), inherit_owner).map_err(fail)?;
 
         let temporary = self.path.with_extension(format!("toml.{}", std::process::id()));
         let mut options = fs::OpenOptions::new();
@@ -165,7 +165,9 @@ impl ConfigFile {
             .open(&temporary)
             .map_err(fail)?;
 
-        let written = file.write_all(self.text().as_bytes()).and_then(|()| file.sync_all());
+        let written = inherit_owner(&temporary)
+            .and_then(|()| file.write_all(self.text().as_bytes()))
+            .and_then(|()| file.sync_all());
         written.and_then(|()| fs::rename(&temporary, &self.path)).map_err(|error| {
             let _ = fs::remove_file(&temporary);
             fail(error)

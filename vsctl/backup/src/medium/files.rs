@@ -118,7 +118,7 @@ impl Medium {
     ) -> Result<(), Failure> {
         match &self.bucket {
             Some(bucket) => Box::pin(bucket.store_track(path, source)).await,
-            None => folder::store_track(&self.root, path, source).await,
+            None => folder::store_track(path, source).await,
         }
     }
 
@@ -131,7 +131,7 @@ impl Medium {
     ) -> Result<(), Failure> {
         match &self.bucket {
             Some(bucket) => Box::pin(bucket.store_file(path, file.path(), content)).await,
-            None => folder::store_file(&self.root, path, file.path()),
+            None => folder::store_file(path, file.path()),
         }
     }
 
@@ -139,7 +139,7 @@ impl Medium {
     pub(crate) async fn copy_track(&self, from: &Path, to: &Path) -> Result<(), Failure> {
         match &self.bucket {
             Some(bucket) => bucket.copy(from, to).await,
-            None => folder::copy(&self.root, from, to),
+            None => folder::copy(from, to),
         }
     }
 

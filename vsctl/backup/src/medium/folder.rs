@@ -1,4 +1,6 @@
 //! The files of a backup on a disk.
+//!
+//! Invariant: what root adds to the backup of another user belongs to that user.
 
 use std::{
     fs::{self, DirBuilder, File, TryLockError},
@@ -7,7 +9,10 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use vs_client::cli::failure_from_chain;
+use vs_client::cli::{
+    failure_from_chain,
+    local_files::{create_folders, folder_of, inherit_owner, sync_name},
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     text::shell_quote_path,
@@ -30,8 +35,13 @@ pub fn lock(root: &Path, context: &Context) -> Result<File, Failure> {
         .recursive(true)
         .mode(0o700)
         .create(own.join("videos"))
-        .and_then(|()| File::create(own.join("lock")))
+        .and_then(|()| inherit_owner(&own.join("videos")))
+        .and_then(|()| create_if_missing(&own.join("lock")))
         .map_err(|error| file_error(&own, "write", &error))?;
+    sync_name(&own)
+        .and_then(|()| sync_name(&own.join("videos")))
+        .and_then(|()| sync_name(root))
+        .map_err(|error| file_error(&own, "sync", &error))?;
 
     match file.try_lock() {
         Err(TryLockError::WouldBlock) => Err(Failure::new(
@@ -97,57 +107,53 @@ pub(crate) fn remove_if_present(path: &Path) -> Result<(), Failure> {
 }
 
 /// Continues what an interrupted run has left of the file.
-pub(crate) async fn store_track(
-    root: &Path,
-    dest: &Path,
-    source: TrackSource<'_>,
-) -> Result<(), Failure> {
-    fs::create_dir_all(dest.parent().unwrap_or(dest))
-        .map_err(|error| file_error(dest, "create", &error))?;
+pub(crate) async fn store_track(dest: &Path, source: TrackSource<'_>) -> Result<(), Failure> {
+    create_folder_of(dest)?;
 
+    // The file gets its owner first, so that this user can continue what root has begun.
     let part_suffix = format!(".{}.part", source.track.sha256.short());
+    let mut part = dest.to_owned();
+    part.as_mut_os_string().push(&part_suffix);
+    if part.symlink_metadata().is_err() {
+        create_if_missing(&part).map_err(|error| file_error(&part, "write", &error))?;
+    }
+
     let mode = WriteMode {
         resume: true,
         force: true,
         part_suffix: &part_suffix,
         verification: Verification::WholeFile,
     };
-    to_file(source, dest, mode).await.map_err(|error| failure_from_chain(error.chain()))?;
-    sync_names(root, dest)
+    to_file(source, dest, mode).await.map_err(|error| failure_from_chain(error.chain()))
 }
 
-pub(crate) fn store_file(root: &Path, dest: &Path, file: &Path) -> Result<(), Failure> {
-    let moved =
-        fs::create_dir_all(dest.parent().unwrap_or(dest)).and_then(|()| fs::rename(file, dest));
-    moved.map_err(|error| file_error(dest, "create", &error))?;
-    sync_names(root, dest)
+pub(crate) fn store_file(dest: &Path, file: &Path) -> Result<(), Failure> {
+    create_folder_of(dest)?;
+    fs::rename(file, dest)
+        .and_then(|()| inherit_owner(dest))
+        .and_then(|()| sync_name(dest))
+        .map_err(|error| file_error(dest, "create", &error))
 }
 
 /// Copies a file and syncs it to disk. A hard link will not do, because the file systems of USB disks often have none.
-pub(crate) fn copy(root: &Path, from: &Path, to: &Path) -> Result<(), Failure> {
-    fs::create_dir_all(to.parent().unwrap_or(to))
-        .and_then(|()| fs::copy(from, to))
+pub(crate) fn copy(from: &Path, to: &Path) -> Result<(), Failure> {
+    create_folder_of(to)?;
+    create_if_missing(to)
+        .and_then(|_| fs::copy(from, to))
         .and_then(|_| File::open(to)?.sync_all())
-        .map_err(|error| file_error(to, "write", &error))?;
-    sync_names(root, to)
+        .and_then(|()| sync_name(to))
+        .map_err(|error| file_error(to, "write", &error))
 }
 
-/// Makes the name of a new file durable, with the folders that were made for it.
-fn sync_names(root: &Path, file: &Path) -> Result<(), Failure> {
-    let mut folders = file.ancestors().skip(1).take_while(|folder| folder.starts_with(root));
-    folders.try_for_each(|folder| {
-        sync_folder(folder).map_err(|error| file_error(folder, "sync", &error))
-    })
+fn create_folder_of(file: &Path) -> Result<(), Failure> {
+    let folder = folder_of(file);
+    create_folders(folder, inherit_owner).map_err(|error| file_error(folder, "create", &error))
 }
 
-/// Syncs a folder where that is possible. Network shares cannot do it, which is no error.
-fn sync_folder(folder: &Path) -> io::Result<()> {
-    match File::open(folder)?.sync_all() {
-        Err(error) if matches!(error.kind(), ErrorKind::InvalidInput | ErrorKind::Unsupported) => {
-            Ok(())
-        }
-        synced => synced,
-    }
+/// Opens a file for writing, which then belongs to the owner of its folder.
+fn create_if_missing(path: &Path) -> io::Result<File> {
+    let file = File::options().write(true).create(true).truncate(false).open(path)?;
+    inherit_owner(path).map(|()| file)
 }
 
 /// The permissions of a new file.
@@ -161,11 +167,7 @@ pub(crate) enum FileMode {
 /// Replaces a file atomically and durably.
 pub(crate) fn write_file(path: &Path, text: &str, mode: FileMode) -> Result<(), Failure> {
     // Backups of earlier releases do not have all subfolders.
-    if let Some(folder) = path.parent().filter(|folder| !folder.exists()) {
-        fs::create_dir(folder)
-            .and_then(|()| sync_folder(folder.parent().unwrap_or(folder)))
-            .map_err(|error| file_error(folder, "create", &error))?;
-    }
+    create_folder_of(path)?;
     write_and_rename(path, text, mode).map_err(|error| file_error(path, "write", &error))
 }
 
@@ -182,9 +184,10 @@ fn write_and_rename(path: &Path, text: &str, mode: FileMode) -> io::Result<()> {
     }
 
     let mut file = File::options().write(true).create_new(true).mode(mode as u32).open(&new)?;
+    inherit_owner(&new)?;
     file.write_all(text.as_bytes())?;
     file.sync_all()?;
 
     fs::rename(new, path)?;
-    sync_folder(path.parent().unwrap_or(path))
+    sync_name(path)
 }
