@@ -35,8 +35,9 @@ use super::{
     identify::{Connection, Port},
 };
 
-/// The least and the most for [`connections_max`].
-const CONNECTION_LIMITS: (usize, usize) = (4_096, 50_000);
+/// The most connections of the main port and of the web port, and of the port for apps.
+const CONNECTIONS_MAX: u64 = 50_000;
+const APP_CONNECTIONS_MAX: u64 = 4_096;
 /// Calls at a time on one HTTP/2 connection.
 const STREAMS_MAX: u32 = 256;
 /// The window of one HTTP/2 stream. hyper's default windows cap an upload near 1 MB a round trip.
@@ -74,7 +75,8 @@ pub(crate) async fn serve(
 ) {
     let connections = TaskTracker::new();
     let stop = CancellationToken::new();
-    let slots = Arc::new(Semaphore::new(connections_max(port)));
+    let open_files = getrlimit(Resource::RLIMIT_NOFILE).map_or(u64::MAX, |(soft, _)| soft);
+    let slots = Arc::new(Semaphore::new(connections_max(port, open_files)));
 
     // When a gateway dies, all its viewers come at once. Those that find the queue full wait a second.
     if let Err(error) = listen(&listener, Backlog::MAXALLOWABLE) {
@@ -113,16 +115,14 @@ pub(crate) async fn serve(
     connections.wait().await;
 }
 
-/// Connections that one port serves at once; more wait to be accepted. The main port and the web port
-/// each get a third of the file descriptors, so that viewers cannot take those of the disks. Apps get the least.
-fn connections_max(port: Port) -> usize {
-    let (least, most) = CONNECTION_LIMITS;
-    if port == Port::Apps {
-        return least;
-    }
-
-    let files = getrlimit(Resource::RLIMIT_NOFILE).map_or(0, |(soft, _)| soft);
-    usize::try_from(files / 3).unwrap_or(most).clamp(least, most)
+/// Connections that one port serves at once; more wait to be accepted. All ports together get at most
+/// three quarters of the limit on open files, so that viewers cannot take those of the disks.
+fn connections_max(port: Port, open_files: u64) -> usize {
+    let connections = match port {
+        Port::Main | Port::Web => (open_files / 3).min(CONNECTIONS_MAX),
+        Port::Apps => (open_files / 12).min(APP_CONNECTIONS_MAX),
+    };
+    usize::try_from(connections).unwrap_or(usize::MAX).max(1)
 }
 
 async fn serve_connection(
@@ -240,5 +240,20 @@ async fn protocol_of(stream: &TcpStream) -> io::Result<Protocol> {
         }
         // The rest of the preface is on its way.
         tokio::time::sleep(Duration::from_millis(1)).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_ports_leave_a_quarter_of_the_open_files() {
+        for open_files in [256, 1_024, 8_192, 524_288] {
+            let ports = [Port::Main, Port::Web, Port::Apps];
+            let connections: usize =
+                ports.into_iter().map(|port| connections_max(port, open_files)).sum();
+            assert!(connections as u64 <= open_files * 3 / 4, "{connections} of {open_files}");
+        }
     }
 }
