@@ -65,8 +65,18 @@ impl Daemon {
         command_line.split('\0').any(|word| word.split_once('=') == Some((key, value)))
     }
 
+    /// Whether the process has closed all its files, so that its disks can be unmounted. It may remain as a
+    /// zombie, if nobody reaps it.
+    pub(super) fn has_ended(self) -> bool {
+        let Ok(status) = fs::read_to_string(format!("/proc/{}/status", self.pid)) else {
+            return true;
+        };
+        // The first thread is a zombie already while the others still exit.
+        ["State:\tZ", "Threads:\t1\n"].iter().all(|field| status.contains(field))
+    }
+
     /// Whether one of the process's descriptors has the exclusive lock of the directory.
-    pub(super) fn holds(self, data_dir: &Path) -> bool {
+    fn holds(self, data_dir: &Path) -> bool {
         let Ok(lock) = fs::metadata(data_dir.join("LOCK")) else { return false };
         let process = Path::new("/proc").join(self.pid.to_string());
 
@@ -101,6 +111,9 @@ pub(super) fn held_by_other(data_dir: &Path, holder: &str) -> Failure {
 
 #[cfg(test)]
 mod tests {
+    use std::process::{Command, Stdio};
+
+    use nix::sys::wait::{Id, WaitPidFlag, waitid};
     use vsd_cluster::join::data_dir::lock;
 
     use super::*;
@@ -117,6 +130,19 @@ mod tests {
 
         drop(held);
         assert_eq!(Holder::of(dir.path()).expect("the lock can be read"), Holder::Nobody);
+    }
+
+    #[test]
+    fn a_process_has_ended_also_before_it_is_reaped() {
+        let mut child = Command::new("cat").stdin(Stdio::piped()).spawn().expect("cat starts");
+        let daemon = Daemon::parse(&daemon_text(child.id())).expect("the text is valid");
+        assert!(!daemon.has_ended());
+
+        drop(child.stdin.take());
+        let exited = WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT;
+        waitid(Id::Pid(daemon.pid), exited).expect("cat exits");
+        assert!(daemon.has_ended());
+        child.wait().expect("it is reaped");
     }
 
     #[test]
