@@ -22,6 +22,16 @@ pub(super) enum Resource {
     File(FolderPath, LibraryFile),
 }
 
+/// Whether this is a file with bytes.
+pub(super) fn has_content(found: Option<&Resource>) -> bool {
+    matches!(found, Some(Resource::File(_, file)) if file.bytes > 0)
+}
+
+/// Whether this is only the name of a file whose bytes the library cannot return.
+pub(super) fn is_placeholder(found: Option<&Resource>) -> bool {
+    matches!(found, Some(Resource::File(_, file)) if file.is_placeholder)
+}
+
 /// Returns the form of a name that equals `asked`, or else the first one.
 fn closest<'a>(forms: &'a [String], asked: &str) -> Option<&'a str> {
     forms.iter().find(|form| *form == asked).or(forms.first()).map(String::as_str)

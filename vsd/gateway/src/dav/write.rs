@@ -17,7 +17,7 @@ use vsd_library::videos::files::LibraryFile;
 use super::{
     locks,
     paths::destination_of,
-    tree::{Resource, Tree},
+    tree::{Resource, Tree, has_content, is_placeholder},
 };
 
 /// The modification time of a file in seconds, as apps send it to ownCloud and Nextcloud.
@@ -34,14 +34,14 @@ pub(super) async fn put(
 ) -> Reply {
     let inbox = tree.inbox?;
     let exists = found.is_some();
-    let has_content = matches!(found, Some(Resource::File(_, file)) if file.bytes > 0);
+    let is_placeholder = is_placeholder(found);
     if headers.contains_key(header::CONTENT_RANGE) || headers.contains_key("oc-chunked") {
         let failure =
             invalid("chunked uploads are not supported").hint("disable chunked uploads in the app");
         inbox.report_refusal(&path, &failure).await;
         return Err(failure.into());
     }
-    if exists && header_text(headers, header::IF_NONE_MATCH) == Some("*") {
+    if exists && !is_placeholder && header_text(headers, header::IF_NONE_MATCH) == Some("*") {
         return Err(name_taken());
     }
 
@@ -56,8 +56,11 @@ pub(super) async fn put(
         .fuse()
         .boxed();
     let modified_ms = modified_s.map(|seconds| u64::from(seconds) * 1_000);
+
+    // An empty file can be fetched, so in a placeholder's stead it could overwrite the client's copy.
+    let refuses_empty = has_content(found) || is_placeholder;
     let file =
-        inbox.receive(path, length, modified_ms, has_content, body).await.map_err(refusal)?;
+        inbox.receive(path, length, modified_ms, refuses_empty, body).await.map_err(refusal)?;
 
     let etag = [(header::ETAG, format!("\"{}\"", file.sha256))];
     Ok((status_of_write(exists), etag, modified_s.map(|_| [(MTIME, "accepted")]), ())
@@ -117,10 +120,13 @@ pub(super) async fn rename(
     let to = destination_of(headers)?;
 
     let is_file = matches!(moved, Resource::File(..));
-    let has_content = matches!(moved, Resource::File(_, file) if file.bytes > 0);
+    let has_content = has_content(Some(moved));
 
     // An empty file must not take the name of a video.
     let may_replace = |old: &LibraryFile| {
+        if old.is_placeholder {
+            return has_content;
+        }
         is_file && header_text(headers, "overwrite") != Some("F") && (has_content || old.bytes == 0)
     };
     let exists = match tree.find(&to).await? {

@@ -2,6 +2,7 @@
 //!
 //! Invariants:
 //! - A file is listed, and its `PUT` succeeds, only once its bytes are stored. An empty one has none.
+//! - A file whose bytes the library cannot return is listed as a placeholder, so that it is sent again.
 //! - A file that somebody has removed comes back only as a private video.
 //! - Nothing here overwrites or deletes a video, or trashes one that it has not just made.
 

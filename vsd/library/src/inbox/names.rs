@@ -28,10 +28,10 @@ use vsd_core_state::{
     },
 };
 
-use super::removed::is_kept;
+use super::removed::{can_return, is_kept};
 use crate::{
     upload::{begin::title_of, sessions::Uploader},
-    videos::folders::check_move,
+    videos::{files::ListedName, folders::check_move},
 };
 
 /// What one caller sends. Paths are below the folder of a phone, and otherwise those of the library.
@@ -79,32 +79,36 @@ impl Inbox {
     }
 
     /// Looks a path up in this node's state.
-    pub fn find(&self, path: &FolderPath) -> Result<Option<SentName>, Failure> {
+    pub fn find(&self, path: &FolderPath) -> Result<Option<ListedName>, Failure> {
         let name = self.uploader.meta().local().view().sent_name(&self.sender, path)?;
         Ok(self.shown(Vec::from_iter(name))?.pop())
     }
 
+    /// Returns the file that is listed at a path, as it was sent.
+    pub(super) fn sent_file(&self, path: &FolderPath) -> Result<Option<SentFile>, Failure> {
+        Ok(self.find(path)?.and_then(|listed| listed.name.file))
+    }
+
     /// Lists a folder by this node's state.
-    pub fn list(&self, folder: &FolderPath) -> Result<Vec<SentName>, Failure> {
+    pub fn list(&self, folder: &FolderPath) -> Result<Vec<ListedName>, Failure> {
         block_in_place(|| {
             self.shown(self.uploader.meta().local().view().sent_names_in(&self.sender, folder)?)
         })
     }
 
-    /// Only a phone's list keeps the files that the library no longer has. Another client may delete its copy of a listed file.
-    fn shown(&self, names: Vec<SentName>) -> Result<Vec<SentName>, Failure> {
-        if self.sender.is_phone() {
-            return Ok(names);
-        }
-
+    /// Only a phone's list keeps the names of removed videos. Other clients see the library itself.
+    fn shown(&self, names: Vec<SentName>) -> Result<Vec<ListedName>, Failure> {
         let state = self.uploader.meta().local();
+        let view = state.view();
+
         let mut shown = Vec::new();
         for name in names {
-            if name.file.map_or(Ok(true), |file| {
-                Ok::<_, Failure>(file.is_empty() || is_kept(&state.view(), file)?)
-            })? {
-                shown.push(name);
-            }
+            let is_lost = match name.file.filter(|file| !file.is_empty()) {
+                None => false,
+                Some(file) if !self.sender.is_phone() && !is_kept(&view, file)? => continue,
+                Some(file) => !can_return(&view, self.call.caller.account(), file)?,
+            };
+            shown.push(ListedName { name, is_lost });
         }
         Ok(shown)
     }
@@ -119,7 +123,7 @@ impl Inbox {
     /// Gives a file another path. A video that was sent under a temporary name gets the final one.
     #[boxed]
     pub async fn rename(&self, from: &FolderPath, to: &FolderPath) -> Result<(), Failure> {
-        let file = self.find(from)?.and_then(|name| name.file).ok_or_else(|| {
+        let file = self.sent_file(from)?.ok_or_else(|| {
             Failure::new(
                 ErrorCode::Denied,
                 "WebDAV can only rename files that this client uploaded",
@@ -145,7 +149,7 @@ impl Inbox {
     /// Sets the time that a sent file is listed with. An empty file passes it on to its video.
     #[boxed]
     pub async fn set_modified(&self, path: &FolderPath, modified_ms: u64) -> Result<(), Failure> {
-        let file = self.find(path)?.and_then(|name| name.file).ok_or_else(|| {
+        let file = self.sent_file(path)?.ok_or_else(|| {
             Failure::new(
                 ErrorCode::Denied,
                 "WebDAV can only change files that this client uploaded",
@@ -220,7 +224,7 @@ impl Inbox {
 
         let mut around = path.parent();
         while !around.is_top() {
-            if self.find(&around)?.is_some_and(|name| name.file.is_some()) {
+            if self.sent_file(&around)?.is_some() {
                 return Err(Failure::new(ErrorCode::Conflict, format!("{around} is a file")));
             }
             around = around.parent();

@@ -61,7 +61,7 @@ impl Inbox {
     ) -> Result<SentFile, Failure> {
         // This goes on if the client leaves: a broken upload has to be cancelled, and a whole one listed.
         let receiving = async move {
-            let empty = self.find(&path)?.and_then(|name| name.file).filter(SentFile::is_empty);
+            let empty = self.sent_file(&path)?.filter(SentFile::is_empty);
             let modified_ms = modified_ms.or(empty.and_then(given_time));
 
             let received =
@@ -169,7 +169,7 @@ impl Inbox {
 
     /// A file whose content was refused must not look as if it had arrived.
     async fn forget_if_empty(&self, path: &FolderPath) {
-        let file = self.find(path).ok().flatten().and_then(|name| name.file);
+        let file = self.sent_file(path).ok().flatten();
         if file.is_some_and(|file| file.is_empty()) {
             // If that fails too, it stays listed with its true size.
             let _ = self.forget(path).await;

@@ -16,6 +16,8 @@ use vsd_core_state::meta::{
     },
 };
 
+use crate::videos::files::is_returnable;
+
 /// What becomes of a file whose bytes have all arrived.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Admission {
@@ -166,6 +168,28 @@ fn sent_files(view: &View<'_>, sender: &Sender) -> Result<Vec<(FolderPath, SentF
 pub(super) fn is_kept(view: &View<'_>, file: SentFile) -> Result<bool, Failure> {
     let listed = view.video(file.video)?.filter(|video| video.trashed.is_none());
     listed.map_or(Ok(false), |video| has_bytes(view, &video, file.sha256))
+}
+
+/// Whether the library or its trash can return a file's bytes: from the video that it became, or from
+/// another of the sender's account, such as the uncut one of a trim.
+pub(super) fn can_return(
+    view: &View<'_>,
+    owner: Option<AccountId>,
+    file: SentFile,
+) -> Result<bool, Failure> {
+    let has_intact_file = |video: &VideoRecord| match view.asset(video.asset)? {
+        Some(asset) if asset.sha256 == Some(file.sha256) && asset.original().is_some() => {
+            is_returnable(view, &asset)
+        }
+        _ => Ok(false),
+    };
+
+    if let Some(video) = view.video(file.video)?
+        && has_intact_file(&video)?
+    {
+        return Ok(true);
+    }
+    videos_with_bytes(view, owner, file.sha256)?.first().map_or(Ok(false), has_intact_file)
 }
 
 /// Whether the original of a video is the file with this hash, which it no longer is after a trim.

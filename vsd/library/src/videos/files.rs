@@ -1,7 +1,8 @@
 //! The library as a tree of files: each original, with its subtitles and its poster beside it.
 //!
-//! Invariant: names depend only on videos that the caller sees, so that none gives a private one
-//! away.
+//! Invariants:
+//! - Names depend only on videos that the caller sees, so that none gives a private one away.
+//! - No file is listed with bytes that the library cannot return, since a client may then delete its copy.
 
 use std::{
     collections::{HashMap, HashSet},
@@ -30,7 +31,10 @@ use vsd_core_catalog::videos::{
 use vsd_core_media::live::joined::JoinedFile;
 use vsd_core_state::{
     access::caller::Caller,
-    meta::{View, table::sent::SentName},
+    meta::{
+        View,
+        table::{AssetRecord, sent::SentName},
+    },
 };
 
 use super::{find::asset_of, service::Library};
@@ -47,6 +51,35 @@ pub struct LibraryFile {
     pub modified_ms: u64,
     /// Whether that time changes with the bytes. Subtitles and posters have that of their video.
     pub has_own_date: bool,
+    /// The library cannot return the file's bytes, so this [only keeps its name](Self::into_placeholder).
+    pub is_placeholder: bool,
+}
+
+/// The date of a placeholder: 1 January 1980, which is before any file, and which FAT can store.
+const PLACEHOLDER_MODIFIED_MS: u64 = 315_532_800_000;
+
+impl LibraryFile {
+    /// Returns an old, empty file of this name, which must not be served. A client that has the real
+    /// file sees a difference and sends it again. Leaving the name out would not do, since two-way
+    /// apps delete what vanishes.
+    fn into_placeholder(self) -> Self {
+        Self {
+            bytes: 0,
+            sha256: Hash::of(&[]),
+            modified_ms: PLACEHOLDER_MODIFIED_MS,
+            has_own_date: false,
+            is_placeholder: true,
+            ..self
+        }
+    }
+}
+
+/// A name that a client has sent.
+#[derive(Debug)]
+pub struct ListedName {
+    pub name: SentName,
+    /// The library cannot return the bytes that were sent.
+    pub is_lost: bool,
 }
 
 /// What is directly in a folder, each by name.
@@ -59,22 +92,26 @@ pub struct Directory {
 impl Directory {
     /// Lists names as they were sent.
     #[must_use]
-    pub fn of_sent(names: &[SentName]) -> Self {
+    pub fn of_sent(names: &[ListedName]) -> Self {
         let mut directory = Self::default();
-        for SentName { path, file } in names {
+        for ListedName { name: SentName { path, file }, is_lost } in names {
             let name = path.name().to_owned();
-            match file {
-                None => directory.folders.push(name),
-                Some(file) => directory.files.push(LibraryFile {
-                    name,
-                    video: file.video,
-                    track: ORIGINAL_TRACK.to_owned(),
-                    bytes: file.bytes,
-                    sha256: file.sha256,
-                    modified_ms: file.modified_ms,
-                    has_own_date: false,
-                }),
-            }
+            let Some(file) = file else {
+                directory.folders.push(name);
+                continue;
+            };
+
+            let file = LibraryFile {
+                name,
+                video: file.video,
+                track: ORIGINAL_TRACK.to_owned(),
+                bytes: file.bytes,
+                sha256: file.sha256,
+                modified_ms: file.modified_ms,
+                has_own_date: false,
+                is_placeholder: false,
+            };
+            directory.files.push(if *is_lost { file.into_placeholder() } else { file });
         }
         directory
     }
@@ -90,7 +127,7 @@ impl Library {
         caller: &Caller,
         path: &FolderPath,
         only: Option<&str>,
-        sent: &[SentName],
+        sent: &[ListedName],
     ) -> Result<Directory, Failure> {
         let read_names = |listings: Listings<'_>| {
             let (folders, videos) = listings.entries(path);
@@ -176,6 +213,7 @@ fn files_of(
         sha256: track.sha256,
         modified_ms: video.facts.replaced_ms.or(video.file_modified_ms).unwrap_or(video.created_ms),
         has_own_date: track.name == original.name,
+        is_placeholder: false,
     };
 
     // A file without an extension may have the name of a folder.
@@ -200,5 +238,14 @@ fn files_of(
             files.extend(free_name.map(|name| file(name, track)));
         }
     }
+
+    if !is_returnable(view, &asset)? {
+        files = files.into_iter().map(LibraryFile::into_placeholder).collect();
+    }
     Ok(files)
+}
+
+/// Whether nothing is known that keeps the library from returning all bytes of an asset.
+pub(crate) fn is_returnable(view: &View<'_>, asset: &AssetRecord) -> Result<bool, Failure> {
+    Ok(!asset.damaged && !view.is_in_doubt(asset)?)
 }
