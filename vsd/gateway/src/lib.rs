@@ -23,6 +23,7 @@ mod dates;
 pub mod dav;
 mod event_stream;
 mod events;
+mod failed_puts;
 mod folders;
 mod form;
 mod guard;

@@ -46,7 +46,7 @@ use vsd_live::service::LiveService;
 use vsd_meta::{Meta, service::memo::Memo};
 use vsd_search::service::SearchService;
 
-use crate::served_bytes::ServedBytes;
+use crate::{failed_puts::FailedPuts, served_bytes::ServedBytes};
 
 /// `gateway.cache` is divided by this for the cache of thumbnails, and for that of indexes.
 const SMALL_CACHE_DIVISOR: u64 = 8;
@@ -94,6 +94,7 @@ pub struct Gateway {
     media: Cache<MediaKey, Arc<Media>>,
     playing: Memo<VideoId, (Arc<VideoRecord>, Arc<Media>)>,
     pub(crate) finder_files: FinderFiles,
+    pub(crate) failed_puts: FailedPuts,
     pub(crate) served_bytes: ServedBytes,
     pub(crate) all_served_bytes: Arc<AtomicU64>,
     pub(crate) event_slots: Arc<Semaphore>,
@@ -137,6 +138,7 @@ impl Gateway {
             banner: Default::default(),
             media: media.build(),
             finder_files: finder_files.build(),
+            failed_puts: FailedPuts::default(),
             served_bytes: ServedBytes::default(),
             all_served_bytes: Arc::default(),
             event_slots: Arc::new(Semaphore::new(EVENT_STREAMS_MAX)),

@@ -51,7 +51,7 @@ pub(super) async fn answer(
             files.insert(key, before.clone().unwrap_or_default()).await;
             Ok(lock.grant(path, before.is_none()))
         }
-        ("UNLOCK", _) => locks::unlock(headers),
+        ("UNLOCK", _) => locks::unlock(headers, true),
         ("GET" | "HEAD", Some(content)) => Ok(content.into_response()),
         ("PROPFIND", Some(content)) => {
             let mut answer = MultiStatus::new(0, true);

@@ -2,6 +2,11 @@
 //!
 //! Every lock is granted, and none is kept or excludes anybody. A lock guards against lost updates, and nothing
 //! is ever overwritten here.
+//!
+//! macOS tells a program the result of the `UNLOCK` in place of that of the `PUT`. So an `UNLOCK` succeeds only
+//! if no `PUT` has [failed](crate::failed_puts) under its lock.
+
+use std::sync::LazyLock;
 
 use axum::{
     body::Body,
@@ -10,7 +15,7 @@ use axum::{
 };
 use maud::html;
 use uuid::Uuid;
-use vs_core::error::Failure;
+use vs_core::error::{ErrorCode, Failure};
 use vs_library::folder::FolderPath;
 use vsd_base::http::{
     problem::{Reply, invalid},
@@ -21,9 +26,12 @@ use super::{
     paths::file_url,
     xml::{self, dav_child},
 };
+use crate::failed_puts::{TOKEN_SCHEME, lock_token};
 
-const TOKEN_SCHEME: &str = "opaquelocktoken:";
 const TIMEOUT: &str = "Second-3600";
+
+/// The first bits of every token of this process, by which it knows the locks whose writes it has seen.
+static TOKEN_PREFIX: LazyLock<u32> = LazyLock::new(rand::random);
 
 /// A request for a new lock, or for more time for one.
 pub(super) struct Request {
@@ -55,7 +63,7 @@ impl Request {
         let texts =
             owner.iter().flat_map(roxmltree::Node::descendants).filter(roxmltree::Node::is_text);
         Ok(Self {
-            token: uuid::Builder::from_random_bytes(rand::random()).into_uuid(),
+            token: new_token(),
             is_refresh: false,
             is_shared: scope.and_then(|scope| dav_child(scope, "shared")).is_some(),
             depth,
@@ -83,13 +91,27 @@ impl Request {
     }
 }
 
-pub(super) fn unlock(headers: &HeaderMap) -> Reply {
-    token_in(headers, "lock-token")?;
+fn new_token() -> Uuid {
+    let random = uuid::Builder::from_random_bytes(rand::random()).into_uuid();
+    let (_, second, third, rest) = random.as_fields();
+    Uuid::from_fields(*TOKEN_PREFIX, second, third, rest)
+}
+
+/// Answers an `UNLOCK` for which this process knows no failed `PUT`. If the lock is another's, as after a
+/// restart, only the file's content shows that its `PUT` has succeeded.
+pub(super) fn unlock(headers: &HeaderMap, has_content: bool) -> Reply {
+    let token = token_in(headers, "lock-token")?;
+    let (prefix, ..) = token.as_fields();
+    if prefix != *TOKEN_PREFIX && !has_content {
+        return Err(Failure::new(ErrorCode::Denied, "the file was not stored")
+            .because("its lock is from before a restart, or from another gateway")
+            .hint("copy the file again")
+            .into());
+    }
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 
 fn token_in(headers: &HeaderMap, name: &'static str) -> Result<Uuid, Failure> {
-    let token = header_text(headers, name)
-        .and_then(|text| text.split_once(TOKEN_SCHEME)?.1.split_once('>')?.0.parse().ok());
-    token.ok_or_else(|| invalid(format!("the header `{name}` has no lock token of this server")))
+    lock_token(headers, name)
+        .ok_or_else(|| invalid(format!("the header `{name}` has no lock token of this server")))
 }

@@ -18,6 +18,7 @@ use axum::{
     response::{Html, IntoResponse, Response},
 };
 use maud::{DOCTYPE, html};
+use vs_core::error::{ErrorCode, Failure};
 use vs_library::{files::sent::is_finder_name, folder::FolderPath};
 use vsd_base::{
     call::Call,
@@ -38,7 +39,7 @@ use crate::{
 };
 use multistatus::{MultiStatus, http_date};
 use paths::{ROOT, folder_url, missing, path_of, url_in};
-use tree::{Resource, Tree};
+use tree::{Resource, Tree, has_content};
 
 /// The paths for the router. OpenAPI has no `PROPFIND`, so these are not among the other routes.
 pub(crate) const PATHS: [&str; 3] = ["/dav", "/dav/", "/dav/{*path}"];
@@ -68,59 +69,89 @@ pub(crate) async fn answer(
     body: Body,
 ) -> Reply {
     // Without class 2, Finder mounts the library read-only.
-    let may_write = Inbox::of(gateway.uploader(), &call).is_ok();
-    let classes = if may_write { "1, 2" } else { "1" };
-    let allowed = [("allow", METHODS), ("dav", classes), ("ms-author-via", "DAV")];
+    let inbox = Inbox::of(gateway.uploader(), &call);
+    let classes = if inbox.is_ok() { "1, 2" } else { "1" };
     if method == Method::OPTIONS {
-        return Ok(allowed.into_response());
+        return Ok((allowed_methods(classes), ()).into_response());
     }
 
-    let tree = Tree::open(&gateway, &call).await?;
     let path = path_of(&uri)?;
+    let file = inbox.ok().map(|inbox| inbox.sender().key_of(&path));
+    let served = serve(&gateway, &call, &method, path, &headers, body, classes);
+    match (method.as_str(), file) {
+        ("PUT", Some(file)) => gateway.failed_puts.track_put(file, &headers, served).await,
+        ("UNLOCK", Some(file)) => {
+            gateway.failed_puts.check_unlock(file, &headers).await?;
+            served.await
+        }
+        // A `LOCK` with a token only renews its lock.
+        ("LOCK", Some(file)) if !headers.contains_key("if") => {
+            gateway.failed_puts.forget_put_without_token(file).await;
+            served.await
+        }
+        _ => served.await,
+    }
+}
+
+fn allowed_methods(classes: &'static str) -> [(&'static str, &'static str); 3] {
+    [("allow", METHODS), ("dav", classes), ("ms-author-via", "DAV")]
+}
+
+async fn serve(
+    gateway: &Gateway,
+    call: &Call,
+    method: &Method,
+    path: FolderPath,
+    headers: &HeaderMap,
+    body: Body,
+    classes: &'static str,
+) -> Reply {
+    let tree = Tree::open(gateway, call).await?;
     let found = tree.find(&path).await?;
     if let (Ok(inbox), None) = (&tree.inbox, &found)
         && is_finder_name(path.name())
     {
-        return finder_files::answer(&gateway.finder_files, inbox, &method, &path, &headers, body)
+        return finder_files::answer(&gateway.finder_files, inbox, method, &path, headers, body)
             .await;
     }
     if matches!(method.as_str(), "PUT" | "MOVE" | "DELETE" | "PROPPATCH" | "LOCK") {
-        write::check_match(found.as_ref(), &headers)?;
+        write::check_match(found.as_ref(), headers)?;
     }
 
     let is_file = matches!(found, Some(Resource::File(..)));
     match (method.as_str(), found) {
         ("PUT", found @ (None | Some(Resource::File(..)))) => {
-            write::put(tree, path, found.as_ref(), &headers, body).await
+            write::put(tree, path, found.as_ref(), headers, body).await
         }
-        ("LOCK", found) => write::lock(tree, &path, found.is_some(), &headers, body).await,
-        ("UNLOCK", _) => locks::unlock(&headers),
+        ("LOCK", found) => write::lock(tree, &path, found.is_some(), headers, body).await,
+        ("UNLOCK", found) => locks::unlock(headers, has_content(found.as_ref())),
         ("PROPPATCH", Some(_)) => properties::patch(&tree.inbox?, &path, is_file, body).await,
         ("MKCOL", None) => write::make_folder(tree, &path).await,
         ("PROPFIND" | "GET" | "HEAD" | "MOVE" | "DELETE" | "PROPPATCH", None) => {
             Err(missing().into())
         }
-        ("PROPFIND", Some(resource)) => list(&tree, resource, &headers).await,
+        ("PROPFIND", Some(resource)) => list(&tree, resource, headers).await,
         ("GET" | "HEAD", Some(Resource::Folder { asked, stored })) => {
             Ok(index_page(&stored, tree.list(&asked, &stored, None).await?))
         }
+        ("GET", Some(Resource::File(_, file))) if file.is_placeholder => Err(placeholder().into()),
         ("GET" | "HEAD", Some(Resource::File(_, file))) if file.bytes == 0 => Ok(headers_of(&file)),
         ("GET", Some(Resource::File(_, file))) => {
-            download(&gateway, &call, &file, &method, &headers).await
+            download(gateway, call, &file, method, headers).await
         }
         // A name that was sent has its size, even if its bytes are not served.
         ("HEAD", Some(Resource::File(_, file))) => {
-            match download(&gateway, &call, &file, &method, &headers).await {
+            match download(gateway, call, &file, method, headers).await {
                 Err(Problem(StatusCode::FORBIDDEN | StatusCode::NOT_FOUND, _)) => {
                     Ok(headers_of(&file))
                 }
                 response => response,
             }
         }
-        ("MOVE", Some(moved)) => write::rename(tree, &path, &moved, &headers).await,
+        ("MOVE", Some(moved)) => write::rename(tree, &path, &moved, headers).await,
         ("DELETE", Some(_)) => write::forget(tree, &path).await,
         _ => Ok((
-            allowed,
+            allowed_methods(classes),
             Problem(
                 StatusCode::METHOD_NOT_ALLOWED,
                 invalid(format!("{method} cannot be used on this path")),
@@ -128,6 +159,13 @@ pub(crate) async fn answer(
         )
             .into_response()),
     }
+}
+
+/// The refusal to serve a placeholder, with which a two-way app would overwrite its own copy.
+fn placeholder() -> Failure {
+    Failure::new(ErrorCode::Denied, "the library cannot return this file")
+        .because("its video is damaged, out of reach, or was removed")
+        .hint("if you have the file, upload it again")
 }
 
 fn headers_of(file: &LibraryFile) -> Response {
