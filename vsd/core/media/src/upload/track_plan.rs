@@ -13,7 +13,10 @@ use vs_core::{
 };
 use vsd_core_state::meta::{
     apply::publish::SOURCE_TEXT_CHARS_MAX,
-    table::{SourceInfo, UpgradeRecord, assets::PROBE_REVISION},
+    table::{
+        SourceInfo, SourceStream, UpgradeRecord,
+        assets::{PROBE_REVISION, SOURCE_STREAMS_MAX},
+    },
 };
 
 use super::{
@@ -26,8 +29,9 @@ use crate::codec::camera::Camera;
 
 /// The longest accepted side of a picture, in pixels.
 pub const FRAME_SIDE_MAX: u32 = 16_384;
-/// Further streams of a file are ignored.
-const STREAMS_MAX: usize = 200;
+/// Ends the note of the stream that stands for all those beyond [`SOURCE_STREAMS_MAX`].
+pub(super) const BEYOND_LIMIT: &str = "the limit of 200 streams";
+const _: () = assert!(SOURCE_STREAMS_MAX == 200);
 /// A file may be this much shorter than its header says, and count as whole.
 const MISSING_US_IGNORED: u64 = 500_000;
 pub(super) const CHANNELS_MAX: u32 = 32;
@@ -84,6 +88,13 @@ pub struct TrackPlan {
     pub(crate) pixels: PixelTags,
     /// How the video is trimmed, if at all. Determined right before the track's pass.
     pub(crate) trim: Option<Arc<Trim>>,
+}
+
+impl TrackPlan {
+    /// Whether the track is made of this stream. A stereo pair is also made of the one after its own.
+    pub(crate) fn takes_stream(&self, index: usize) -> bool {
+        index == self.stream || (self.absorbs.is_some() && index == self.stream + 1)
+    }
 }
 
 /// What a file contains, and the tracks that are made of it.
@@ -295,7 +306,8 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
     let mut remarks = Vec::new();
     let has_moving_video =
         probe.streams.iter().any(|stream| stream.codec_type == "video" && !stream.is_one_picture());
-    for stream in probe.streams.iter().take(STREAMS_MAX) {
+    let (within_limit, beyond_limit) = split_at_limit(&probe.streams);
+    for stream in within_limit {
         let mut seen = stream.describe();
         let count = |kind| tracks.iter().filter(|track| track.track.kind == kind).count();
         match stream.classify(has_moving_video) {
@@ -316,6 +328,7 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
         }
         source.streams.push(seen);
     }
+    source.streams.extend(describe_excess(beyond_limit));
 
     if !tracks.iter().any(|track| track.track.kind.is_audio_or_video()) {
         return Err(MediaError::NothingPlayable(remarks));
@@ -337,6 +350,22 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
         date_tags: probe.date_tags(),
         camera: probe.camera(),
     })
+}
+
+/// Divides the streams of a file into those that may become tracks, and the rest. If there is a rest,
+/// it needs the last place in the list of streams.
+fn split_at_limit(streams: &[Stream]) -> (&[Stream], &[Stream]) {
+    if streams.len() <= SOURCE_STREAMS_MAX {
+        return (streams, &[]);
+    }
+    streams.split_at(SOURCE_STREAMS_MAX - 1)
+}
+
+/// Describes the first stream beyond the limit, with a note that names all of them.
+fn describe_excess(streams: &[Stream]) -> Option<SourceStream> {
+    let (first, last) = streams.first().zip(streams.last())?;
+    let why = format!("streams {} to {} exceed {BEYOND_LIMIT}", first.index, last.index);
+    Some(SourceStream { note: Some(left_out(&why)), ..first.describe() })
 }
 
 /// Makes one stereo track of two neighbouring mono streams that are marked left and right, as

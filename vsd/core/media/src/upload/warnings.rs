@@ -17,7 +17,7 @@ use vsd_core_state::meta::{
 
 use super::{
     probe::IMAGE_CODECS,
-    track_plan::{BITMAP_SUBTITLE_CODECS, DAMAGED},
+    track_plan::{BEYOND_LIMIT, BITMAP_SUBTITLE_CODECS, DAMAGED},
 };
 
 const DOLBY_VISION_5: &str = "the video is in Dolby Vision profile 5, which looks green and purple in \
@@ -48,6 +48,10 @@ pub fn source_warnings(asset: &AssetRecord) -> Vec<String> {
 fn stream_warning(
     (at, stream @ SourceStream { kind, codec, note, .. }): (usize, &SourceStream),
 ) -> Option<String> {
+    if let Some(note) = note.as_ref().filter(|note| note.ends_with(BEYOND_LIMIT)) {
+        return Some(format!("some streams are {note}"));
+    }
+
     let is_played = match TrackKind::from_name(kind)? {
         TrackKind::Video => !IMAGE_CODECS.contains(&codec.as_str()),
         TrackKind::Subtitle => !BITMAP_SUBTITLE_CODECS.contains(&codec.as_str()),
