@@ -16,7 +16,7 @@ use vsd_base::{
     system::{exit_now, print},
 };
 use vsd_cluster::join::first_start::StartMode;
-use vsd_library::ffmpeg::sample_lister;
+use vsd_library::ffmpeg::{original_cutter, sample_lister};
 
 use crate::{
     commands::{
@@ -258,8 +258,14 @@ pub fn manual() -> Manual {
 /// Runs the command line.
 #[must_use]
 pub fn main() -> ExitCode {
-    if std::env::args_os().skip(1).eq([sample_lister::CHILD_ARGUMENT]) {
-        return sample_lister::run_as_child().map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS);
+    let is_child = |argument: &str| std::env::args_os().skip(1).eq([argument]);
+    let exit_code =
+        |ran: std::io::Result<()>| ran.map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS);
+    if is_child(sample_lister::CHILD_ARGUMENT) {
+        return exit_code(sample_lister::run_as_child());
+    }
+    if is_child(original_cutter::CHILD_ARGUMENT) {
+        return exit_code(original_cutter::run_as_child());
     }
     if completion::respond_if_asked(Program::Vsd, command) {
         return ExitCode::SUCCESS;

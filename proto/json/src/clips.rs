@@ -21,6 +21,8 @@ row! {
         uncut_id: Option<String> = non_empty(&clip.uncut),
         /// What the result does not have.
         warnings: Vec<String> = clip.warnings.clone(),
+        /// Those warnings that are about the streams of the original. To replace it, they have to be accepted.
+        losses: Vec<String> = clip.losses.clone(),
     }
 }
 

@@ -32,9 +32,10 @@ Examples:
   vsctl clip @last --from 3m --replace
 
 Nothing is re-encoded, so the clip starts at the first keyframe at or after
---from. Subtitles, chapters and messages are shifted to match.";
+--from. Subtitles, chapters and messages are shifted to match. If the original
+cannot be cut, the clip is made of the tracks for playback, and --replace asks.";
 
-/// Cut a clip from a video, losslessly
+/// Cut a clip from a video, without re-encoding
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct ClipArgs {
@@ -69,9 +70,16 @@ pub(crate) async fn run(args: ClipArgs, app: &App) -> anyhow::Result<Exit> {
         upload: new_upload().to_string(),
         if_revision: 0,
         dry_run: true,
+        accept_loss: false,
     };
     let plan = app.query(request.clone(), rpc!(clips.make_clip)).await?;
     let uncut = plan.video.clone().unwrap_or_default();
+
+    let accept_loss = args.replace && !plan.losses.is_empty() && !app.dry_run;
+    if accept_loss {
+        confirm_losses(&plan, app).await?;
+    }
+    let request = v1::MakeClipRequest { accept_loss, ..request };
 
     let clip = if app.dry_run { plan } else { cut(request, &uncut, app).await? };
     print_outcome(&clip, &uncut, args.replace, app).await;
@@ -80,6 +88,15 @@ pub(crate) async fn run(args: ClipArgs, app: &App) -> anyhow::Result<Exit> {
         open_copies::offer_to_trash(&[clip.uncut], "others can still watch it uncut", app).await?;
     }
     Ok(Exit::Ok)
+}
+
+/// Says what a trim would lose of the original, and asks.
+async fn confirm_losses(plan: &v1::Clip, app: &App) -> Result<(), Failure> {
+    output::warn("! the trimmed video would lose a part of the original:");
+    for loss in &plan.losses {
+        output::warn(&format!("  {}", sanitize(loss)));
+    }
+    app.ui.confirm("trim it anyway, and move the original to the trash?").await
 }
 
 async fn cut(
@@ -130,7 +147,9 @@ async fn print_outcome(clip: &v1::Clip, uncut: &v1::Video, replaces: bool, app: 
         let seconds = clip.start_moved_ms as f64 / 1_000.0;
         app.ui.message(&format!("  it starts {seconds} s after --from, at the next keyframe"));
     }
-    for warning in &clip.warnings {
+    // The losses of a trim were shown before it.
+    let is_known = |warning| replaces && !app.dry_run && clip.losses.contains(warning);
+    for warning in clip.warnings.iter().filter(|warning| !is_known(*warning)) {
         app.ui.message(&format!("! {}", sanitize(warning)));
     }
 

@@ -28,6 +28,8 @@ pub(crate) struct NewClip {
     title: String,
     /// The clip takes the place of the video's content, which goes to the trash under a new id.
     replace: bool,
+    /// With `replace`: goes ahead even if the result has `losses`.
+    accept_loss: bool,
     /// The revision that the video must have, or the request is refused. This keeps a retried request from trimming twice.
     if_revision: u64,
     /// Only report what would be kept, and change nothing.
@@ -50,10 +52,19 @@ pub(crate) async fn make(
     InPath(video): InPath,
     JsonBody(new): JsonBody<NewClip>,
 ) -> Reply {
-    let NewClip { from_ms, to_ms, title, replace, if_revision, dry_run } = new;
+    let NewClip { from_ms, to_ms, title, replace, accept_loss, if_revision, dry_run } = new;
     let upload = Uuid::new_v4().to_string();
-    let request =
-        v1::MakeClipRequest { video, from_ms, to_ms, title, replace, upload, if_revision, dry_run };
+    let request = v1::MakeClipRequest {
+        video,
+        from_ms,
+        to_ms,
+        title,
+        replace,
+        upload,
+        if_revision,
+        dry_run,
+        accept_loss,
+    };
     Ok(json(&ClipRow::new(&gateway.clipper().clone().make_clip(&call, request).await?)))
 }
 

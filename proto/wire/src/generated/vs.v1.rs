@@ -15769,6 +15769,9 @@ pub struct MakeClipRequest {
     pub if_revision: u64,
     #[prost(bool, tag = "8")]
     pub dry_run: bool,
+    /// With `replace`: also if the result has `losses`.
+    #[prost(bool, tag = "9")]
+    pub accept_loss: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Clip {
@@ -15789,6 +15792,9 @@ pub struct Clip {
     /// What the result does not have.
     #[prost(string, repeated, tag = "6")]
     pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Those of the warnings that say which streams of the original file are lost or changed.
+    #[prost(string, repeated, tag = "7")]
+    pub losses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReplaceContentRequest {

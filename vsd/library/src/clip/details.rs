@@ -45,12 +45,13 @@ impl ClipUpload {
         uncut: &ClipSource,
         asked: &v1::MakeClipRequest,
     ) -> Result<Self, Failure> {
-        let ClipSource { video, asset, media, plan, .. } = uncut;
+        let ClipSource { video, asset, media, frames, .. } = uncut;
+        let kept = frames.kept();
         let mut sidecars = Vec::new();
         for track in &media.tracks {
             if track.kind == TrackKind::Subtitle {
                 let whole = media.read_whole(track).await?;
-                let cut = webvtt::cut(&String::from_utf8_lossy(&whole), plan.kept);
+                let cut = webvtt::cut(&String::from_utf8_lossy(&whole), kept);
                 sidecars.extend(cut.contains("-->").then(|| as_sidecar(track, cut.into())));
             } else if track.kind == TrackKind::Poster && asked.replace {
                 sidecars.push(as_sidecar(track, media.read_whole(track).await?.into()));
@@ -61,8 +62,8 @@ impl ClipUpload {
             is_title_set: true,
             kind: Some(VideoKind::Clip),
 
-            chapters: plan.kept.chapters(&media.chapters),
-            marks: video.facts.marks.as_deref().map(|marks| kept_marks(plan.kept, marks)),
+            chapters: kept.chapters(&media.chapters),
+            marks: video.facts.marks.as_deref().map(|marks| kept_marks(kept, marks)),
             ..VideoFacts::default()
         };
         if !asked.replace {
@@ -80,7 +81,7 @@ impl ClipUpload {
         let viewers = viewers_of(&view, video, asked.replace)?;
         let request = v1::BeginRequest {
             upload: asked.upload.clone(),
-            file_name: portable_name(&title) + ".mp4",
+            file_name: format!("{}.{}", portable_name(&title), frames.brand().extension()),
             title,
             tags: Vec::from_iter(folder.map(|value| v1::Tag { key: FOLDER_TAG.to_owned(), value })),
             renditions: sizes_of(asset),
@@ -191,34 +192,4 @@ pub(super) fn keep_date(
         ms.try_into().ok()
     });
     Ok(())
-}
-
-/// What the uploaded file has, and a clip of its tracks does not.
-pub(super) fn losses(ClipSource { asset, media, plan, .. }: &ClipSource) -> Vec<String> {
-    let mut losses = Vec::new();
-    for track in plan.tracks.iter().map(|planned| &planned.track) {
-        if let Some(codec) = &track.transcoded_from {
-            let (kind, now) = (track.kind.as_str(), &track.codec);
-            losses.push(format!(
-                "its {kind} is {now}, as used for playback, instead of the original {codec}"
-            ));
-        }
-    }
-
-    let in_file = |kind: TrackKind| {
-        let streams = asset.source.iter().flat_map(|source| &source.streams);
-        streams.filter(|stream| stream.kind == kind.as_str()).count()
-    };
-    let of_kind = |kind: TrackKind| media.tracks.iter().filter(move |track| track.kind == kind);
-    let has_cover = of_kind(TrackKind::Poster).count() > 0;
-    let is_left_out = in_file(TrackKind::Video) > 1 + usize::from(has_cover)
-        || in_file(TrackKind::Subtitle) > of_kind(TrackKind::Subtitle).count()
-        || in_file(TrackKind::Audio)
-            > plan.tracks.iter().filter(|it| it.track.kind == TrackKind::Audio).count();
-    if is_left_out {
-        losses.push("it omits streams that exist only in the original file".to_owned());
-    }
-
-    losses.dedup();
-    losses
 }

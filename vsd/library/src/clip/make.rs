@@ -12,20 +12,18 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call};
-use vsd_core_media::{
-    clip::{origin::Origin, plan::ClipPlan},
-    codec::camera::Camera,
-};
+use vsd_core_media::{clip::origin::Origin, codec::camera::Camera, upload::track_plan::MediaPlan};
 use vsd_core_state::{
     access::caller::Caller,
     meta::{
         ChatCommand, Command,
-        table::{AssetRecord, IngestStatus, Reason, Rejection},
+        table::{IngestStatus, Reason, Rejection},
     },
 };
 
 use super::{
-    details::{ClipUpload, losses},
+    details::ClipUpload,
+    frames::Footage,
     service::{CLIPS_MAX, ClipSource, Clipper},
 };
 use crate::{
@@ -65,6 +63,9 @@ impl Clipper {
         })?;
 
         let uncut = self.plan(&call.caller, &request).await?;
+        if request.replace && !uncut.losses.is_empty() && !request.accept_loss {
+            return Err(loss_not_accepted(&uncut.losses));
+        }
         call.audit(uncut.video.id.to_string());
 
         let call = call.clone();
@@ -112,46 +113,27 @@ impl Clipper {
         }
 
         let media = block_in_place(|| Media::open(&self.library, &self.reader, &found))?;
-        let in_us = |ms: u64| ms.saturating_mul(1_000).min(u64::MAX / 2);
-        let plan =
-            ClipPlan::new(media.playable()?, in_us(request.from_ms), request.to_ms.map(in_us))?;
 
         // In a tag, a guess would pass for a fact.
         let date = self.library.date_of(&found.video, &found.asset).filter(|date| !date.is_guess());
-        let (camera, origin_notice) = self.camera_for(&found.asset, request.replace).await;
+        let probed = self.probe_original(&found.asset).await;
+        let (camera, origin_notice) = camera_for(&probed, request.replace);
+
+        let footage = Footage {
+            asset: &found.asset,
+            media: &media,
+            probed: probed.as_ref().ok().and_then(Option::as_ref),
+            origin: Origin { date, camera }.tags(),
+        };
+        let (frames, losses) = self.choose_frames(footage, request).await?;
         Ok(ClipSource {
             video: found.video,
             asset: found.asset,
             media,
-            plan,
-            origin: Origin { date, camera },
+            frames,
+            losses,
             origin_notice,
         })
-    }
-
-    /// Returns what a clip's file is to say of its camera, and what the user should know of that. A trimmed file becomes
-    /// the only copy, and so keeps its place. A new clip is mostly made to be passed on.
-    async fn camera_for(&self, asset: &AssetRecord, replaces: bool) -> (Camera, Option<String>) {
-        let camera = match self.probe_original(asset).await {
-            Ok(plan) => plan.map(|plan| plan.camera).unwrap_or_default(),
-            Err(why) => {
-                return (
-                    Camera::default(),
-                    Some(format!("its file has no camera or location metadata: {why}")),
-                );
-            }
-        };
-
-        match camera.place {
-            None => (camera, None),
-            Some(_) if replaces => {
-                (camera, Some("its file keeps the recording location".to_owned()))
-            }
-            Some(_) => (
-                Camera { place: None, ..camera },
-                Some("its file omits the recording location".to_owned()),
-            ),
-        }
     }
 
     #[boxed]
@@ -166,7 +148,7 @@ impl Clipper {
         let new = self.write(call, uncut, upload, &mut clip.warnings).await?;
         self.clips_made.fetch_add(1, Relaxed);
 
-        let kept = uncut.plan.kept;
+        let kept = uncut.frames.kept();
         let result = if request.replace {
             clip.uncut = self.take_place_of(call, uncut, new).await?.to_string();
             uncut.video.id
@@ -200,14 +182,46 @@ impl Clipper {
     }
 }
 
+/// Returns what a clip's file is to say of its camera, and what the user should know of that. A trimmed file becomes
+/// the only copy, and so keeps its place. A new clip is mostly made to be passed on.
+fn camera_for(
+    probed: &Result<Option<MediaPlan>, Failure>,
+    replaces: bool,
+) -> (Camera, Option<String>) {
+    let camera = match probed {
+        Ok(plan) => plan.as_ref().map(|plan| plan.camera.clone()).unwrap_or_default(),
+        Err(why) => {
+            let notice = format!("its file has no camera or location metadata: {why}");
+            return (Camera::default(), Some(notice));
+        }
+    };
+
+    match camera.place {
+        None => (camera, None),
+        Some(_) if replaces => (camera, Some("its file keeps the recording location".to_owned())),
+        Some(_) => (
+            Camera { place: None, ..camera },
+            Some("its file omits the recording location".to_owned()),
+        ),
+    }
+}
+
+/// The refusal of a trim that would put something lesser in the place of the original.
+fn loss_not_accepted(losses: &[String]) -> Failure {
+    let what = "the trimmed video would lose a part of the original; nothing was changed";
+    Failure { why: losses.to_vec(), ..Failure::new(ErrorCode::NotConfirmed, what) }
+        .hint("make a new video instead, or confirm the loss with `accept_loss`")
+}
+
 /// All that is known of a clip before it is made.
 fn outline(uncut: &ClipSource, request: &v1::MakeClipRequest) -> v1::Clip {
-    let kept = uncut.plan.kept;
+    let kept = uncut.frames.kept();
     v1::Clip {
         start_ms: kept.start_ms(),
         end_ms: kept.end_ms(),
         start_moved_ms: kept.start_ms().saturating_sub(request.from_ms),
-        warnings: losses(uncut).into_iter().chain(uncut.origin_notice.clone()).collect(),
+        warnings: uncut.losses.iter().chain(&uncut.origin_notice).cloned().collect(),
+        losses: uncut.losses.clone(),
         ..v1::Clip::default()
     }
 }

@@ -1,6 +1,6 @@
 //! Trims videos, and gives them other files.
 //!
-//! A clip is a new file, which this node writes from the stored tracks and uploads like any other. So it
+//! A clip is a new file, which this node writes from the stored tracks or the original, and uploads like any other. So it
 //! shares no chunk with its source, and all that is made of it, from renditions to thumbnails, is made of
 //! the clip alone. To take the place of a video's content is then one entry of the log.
 //!
@@ -11,6 +11,8 @@
 
 mod dates;
 mod details;
+mod file;
+mod frames;
 mod make;
 mod replace;
 pub mod service;

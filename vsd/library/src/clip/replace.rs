@@ -61,7 +61,7 @@ impl Clipper {
                 .video(clip)?
                 .ok_or(Rejection::from(Reason::NoVideo { video: clip }))?;
             let mut new =
-                self.replacement(&state.view(), &video, &source, Some(uncut.plan.kept))?;
+                self.replacement(&state.view(), &video, &source, Some(uncut.frames.kept()))?;
             self.keep_rating_of_equal_files(&video, &mut new.facts).await?;
             self.remember_uncut(&state.view(), &video, &uncut.asset).await?;
             self.commit(&call.repeatable(), new).await

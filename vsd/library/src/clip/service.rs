@@ -8,11 +8,13 @@ use std::sync::{
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{UploadId, VideoId},
+    manifest::Track,
+    media::kept_range::KeptRange,
 };
 use vs_wire::v1;
 use vsd_base::{boxed, concurrency_limit::ConcurrencyLimit, metrics::Metrics};
 use vsd_core_media::{
-    clip::{origin::Origin, plan::ClipPlan},
+    clip::{movie::Brand, origin::OriginTags, original::OriginalCut, plan::ClipPlan},
     encode::reprocess::{Originals, StoredOriginal},
     upload::{
         host::{MediaHost, ProcessError},
@@ -25,7 +27,7 @@ use vsd_core_state::{
 };
 
 use crate::{
-    encode::original::WorkerTools,
+    encode::original::{OriginalHost, WorkerTools},
     upload::sessions::Uploader,
     videos::{media::Media, reader::NodeReader, service::Library},
 };
@@ -51,10 +53,41 @@ pub(super) struct ClipSource {
     pub(super) video: VideoRecord,
     pub(super) asset: AssetRecord,
     pub(super) media: Arc<Media>,
-    pub(super) plan: ClipPlan,
-    pub(super) origin: Origin,
+    pub(super) frames: FrameSource,
+    /// What the uploaded file has, and the clip does not.
+    pub(super) losses: Vec<String>,
     /// What the user is told of the place and the camera.
     pub(super) origin_notice: Option<String>,
+}
+
+/// Where the frames of a clip come from.
+#[derive(Debug)]
+pub(super) enum FrameSource {
+    Stored {
+        plan: ClipPlan,
+        origin: OriginTags,
+    },
+    /// `audio` are the stored tracks of the audio streams that the cut has.
+    Original {
+        cut: OriginalCut,
+        audio: Vec<Track>,
+    },
+}
+
+impl FrameSource {
+    pub(super) fn kept(&self) -> KeptRange {
+        match self {
+            Self::Stored { plan, .. } => plan.kept,
+            Self::Original { cut, .. } => cut.kept,
+        }
+    }
+
+    pub(super) fn brand(&self) -> Brand {
+        match self {
+            Self::Stored { .. } => Brand::Mp4,
+            Self::Original { cut, .. } => cut.brand,
+        }
+    }
 }
 
 impl Clipper {
@@ -88,13 +121,7 @@ impl Clipper {
             return Ok(None);
         }
 
-        let tools = WorkerTools {
-            host: self.uploader.options().host.clone(),
-            ffmpeg: Arc::new(self.uploader.ffmpeg()),
-            library: self.library.clone(),
-            reader: self.reader.clone(),
-        };
-        let original = tools.open(asset, Arc::default()).await?;
+        let original = self.open_original(asset).await?;
         let probed = original.probe().await;
         if let Some(failure) = original.read_failure() {
             return Err(failure);
@@ -109,6 +136,16 @@ impl Clipper {
                 | ProcessError::TimedOut(why),
             ) => Err(Failure::new(ErrorCode::Internal, why)),
         }
+    }
+
+    pub(super) async fn open_original(&self, asset: &AssetRecord) -> Result<OriginalHost, Failure> {
+        let tools = WorkerTools {
+            host: self.uploader.options().host.clone(),
+            ffmpeg: Arc::new(self.uploader.ffmpeg()),
+            library: self.library.clone(),
+            reader: self.reader.clone(),
+        };
+        tools.open(asset, Arc::default()).await
     }
 
     pub fn metrics(&self, to: &mut Metrics) {

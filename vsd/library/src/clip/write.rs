@@ -1,24 +1,21 @@
 //! Writes the file of a clip into an upload, and waits until it is a video.
 
-use bytes::Bytes;
-use futures::{Stream, StreamExt, stream};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::VideoId,
-    limit::APPEND_BYTES_MAX,
     manifest::{Track, TrackKind},
     unit::human_bytes,
 };
 use vs_wire::v1::{self, SessionState};
 use vsd_base::{boxed, call::Call};
-use vsd_core_media::clip::{movie::Movie, reader::ClipReader};
 use vsd_core_state::{access::caller::Caller, meta::Command};
 
 use super::{
     details::ClipUpload,
-    service::{ClipSource, Clipper},
+    file::{ClipFile, unreadable_original},
+    service::{ClipSource, Clipper, FrameSource},
 };
-use crate::videos::{find::asset_of, media::ByteStream};
+use crate::videos::find::asset_of;
 
 impl Clipper {
     /// Returns the new video. What it could not take over is added to `warnings`.
@@ -31,17 +28,15 @@ impl Clipper {
         warnings: &mut Vec<String>,
     ) -> Result<VideoId, Failure> {
         // A video that cannot be read fails here, before anything is begun.
-        let mut movie = Movie::new(&uncut.plan)?;
-        movie.origin = uncut.origin.clone();
-        let mut reader = uncut.reader()?;
-        while let Some(run) = reader.next_run().await? {
-            movie.add(&run)?;
-        }
-
-        // With the id in it, a clip is no duplicate of an earlier one, whose subtitles it would get.
-        let header = Bytes::from(movie.header(request.upload.as_bytes())?);
-        let size = header.len() as u64 + movie.data_bytes();
-        let file = stream::iter([Ok(header)]).chain(frames_of(uncut.reader()?));
+        let ClipFile { size, bytes: file, audio } = match &uncut.frames {
+            FrameSource::Stored { plan, origin } => {
+                ClipFile::of_stored(&uncut.media, plan, origin, &request.upload).await?
+            }
+            FrameSource::Original { cut, audio } => {
+                let original = uncut.asset.original().ok_or_else(unreadable_original)?;
+                ClipFile::of_original(&uncut.media, original, cut, audio).await?
+            }
+        };
 
         // The clip belongs to the owner of the video, whom an editor could not name.
         let mut as_node = call.repeatable();
@@ -66,7 +61,7 @@ impl Clipper {
         }
 
         let video = self.until_ready(&as_node.caller, &upload.session.upload).await?;
-        if let Err(why) = self.describe_audio(video, movie.sources()).await {
+        if let Err(why) = self.describe_audio(video, &audio).await {
             warnings.push(format!("cannot copy the titles and flags of its audio tracks: {why}"));
         }
         Ok(video)
@@ -93,18 +88,14 @@ impl Clipper {
     }
 
     /// Gives the audio tracks of a clip the details of their sources, for which MP4 has no place.
-    async fn describe_audio(
-        &self,
-        clip: VideoId,
-        sources: impl Iterator<Item = &Track>,
-    ) -> Result<(), Failure> {
+    async fn describe_audio(&self, clip: VideoId, sources: &[Track]) -> Result<(), Failure> {
         let meta = self.uploader.meta();
         let state = meta.read().await?;
         let Some(video) = state.view().video(clip)? else { return Ok(()) };
         let asset = asset_of(&state.view(), &video)?;
 
         let is_audio = |track: &&Track| track.kind == TrackKind::Audio;
-        let sources = sources.filter(is_audio).map(|source| source.details.clone());
+        let sources = sources.iter().map(|source| source.details.clone());
         let pairs = Vec::from_iter(asset.tracks.iter().filter(is_audio).zip(sources));
         for (track, details) in
             pairs.into_iter().filter(|(track, details)| track.details != *details)
@@ -115,25 +106,4 @@ impl Clipper {
         }
         Ok(())
     }
-}
-
-impl ClipSource {
-    fn reader(&self) -> Result<ClipReader<ByteStream>, Failure> {
-        ClipReader::new(&self.plan, |planned| {
-            self.media.read(&planned.track, planned.bytes.clone())
-        })
-    }
-}
-
-/// The data of all frames, in blocks as large as an upload takes them.
-fn frames_of(reader: ClipReader<ByteStream>) -> impl Stream<Item = Result<Bytes, Failure>> {
-    stream::try_unfold(reader, async |mut reader| {
-        let mut block = Vec::new();
-        while block.len() < APPEND_BYTES_MAX
-            && let Some(run) = reader.next_run().await?
-        {
-            run.frames.iter().for_each(|frame| block.extend_from_slice(&frame.data));
-        }
-        Ok((!block.is_empty()).then(|| (block.into(), reader)))
-    })
 }

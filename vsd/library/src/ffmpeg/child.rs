@@ -7,7 +7,7 @@
 use std::{
     io::ErrorKind,
     os::unix::process::ExitStatusExt,
-    path::Path,
+    path::{Path, PathBuf},
     process::{ExitStatus, Stdio},
     time::Duration,
 };
@@ -362,7 +362,7 @@ pub(crate) fn summarize_stderr(messages: &str, input: &str) -> String {
 }
 
 /// Longest standard output of a program.
-const ANSWER_BYTES_MAX: usize = 4 << 20;
+pub(super) const ANSWER_BYTES_MAX: usize = 4 << 20;
 
 const HOW_TO_REPAIR: &str = "recording or copying was interrupted. A program such as untrunc \
                              can often repair it using an intact file from the same camera";
@@ -447,7 +447,7 @@ pub async fn output_of(
     args: &[&str],
     source: &str,
 ) -> Result<Vec<u8>, ProcessError> {
-    run_to_end(media, program, args, source, None).await
+    run_to_end(media, program, args, source, None, ANSWER_BYTES_MAX).await
 }
 
 /// Runs a program to completion with `input` as its standard input, and returns its standard output.
@@ -457,7 +457,19 @@ pub(crate) async fn output_for_input(
     args: &[&str],
     input: Vec<u8>,
 ) -> Result<Vec<u8>, ProcessError> {
-    run_to_end(media, program, args, "standard input", Some(input)).await
+    run_to_end(media, program, args, "standard input", Some(input), ANSWER_BYTES_MAX).await
+}
+
+/// Runs `vsd` itself as a confined child with this argument, and returns its output for `input`.
+pub(super) async fn output_of_own_child(
+    media: &MediaConfig,
+    argument: &str,
+    input: Vec<u8>,
+    output_bytes_max: usize,
+) -> Result<Vec<u8>, ProcessError> {
+    // This link leads to the running program even after an upgrade has replaced its file.
+    let program = PathBuf::from(format!("/proc/{}/exe", std::process::id()));
+    run_to_end(media, &program, &[argument], "standard input", Some(input), output_bytes_max).await
 }
 
 async fn run_to_end(
@@ -466,6 +478,7 @@ async fn run_to_end(
     args: &[&str],
     source: &str,
     input: Option<Vec<u8>>,
+    output_bytes_max: usize,
 ) -> Result<Vec<u8>, ProcessError> {
     let args: Vec<_> = args.iter().map(|&arg| arg.to_owned()).collect();
     let stdin = if input.is_some() { Stdio::piped() } else { Stdio::null() };
@@ -478,7 +491,7 @@ async fn run_to_end(
         tokio::spawn(async move { stdin.write_all(&input).await });
     }
 
-    let answer = match read(media, program, &mut child).await {
+    let answer = match read(media, program, &mut child, output_bytes_max).await {
         Ok(answer) => answer,
         Err(failed) => {
             child.stop().await;
@@ -493,6 +506,7 @@ async fn read(
     media: &MediaConfig,
     program: &Path,
     child: &mut ChildProcess,
+    bytes_max: usize,
 ) -> Result<Vec<u8>, ProcessError> {
     let work =
         if program == media.ffprobe { "the probe".into() } else { program.to_string_lossy() };
@@ -503,9 +517,7 @@ async fn read(
         let read = deadline.read(child.stdout.read(&mut buffer)).await;
         match read.map_err(|stopped| stopped.to_process_error(&work))? {
             0 => return Ok(answer),
-            read if answer.len() + read <= ANSWER_BYTES_MAX => {
-                answer.extend_from_slice(&buffer[..read])
-            }
+            read if answer.len() + read <= bytes_max => answer.extend_from_slice(&buffer[..read]),
             _ => return Err(ProcessError::Failed(format!("the output of {work} is too long"))),
         }
     }

@@ -1,10 +1,12 @@
 //! Runs ffmpeg and ffprobe for uploads, renditions, thumbnails and `vsctl doctor`.
 //!
 //! `child` confines one process, and `runner` starts ffmpeg with pipes for its input and outputs.
-//! `sample_lister` is a child of our own, which spares an ordinary MP4 its ffmpeg.
+//! `sample_lister` and `original_cutter` are children of our own. The first spares an ordinary MP4 its
+//! ffmpeg, and the second plans a clip.
 
 pub mod child;
 pub(crate) mod loopback;
+pub mod original_cutter;
 mod recorded;
 pub mod runner;
 pub mod sample_lister;

@@ -16,6 +16,7 @@ use tokio_util::io::ReaderStream;
 use vs_core::error::Failure;
 use vsd_base::{boxed, config::MediaConfig};
 use vsd_core_media::{
+    clip::original::{CutError, CutRequest, OriginalCut},
     encode::encoder::{Encoder, Priority},
     upload::{
         ffmpeg_args::{Excerpt, FIRST_OUTPUT_FD, FfmpegVersion, pass_args},
@@ -30,6 +31,7 @@ use super::{
         ChildProcess, ChildReadError, ReadDeadline, common_args, ffmpeg_version, probe,
         program_missing,
     },
+    original_cutter::cut_in_child,
     sample_lister::list_in_child,
 };
 
@@ -69,6 +71,11 @@ impl FfmpegRunner {
     /// Lists the samples of an MP4, from the content of its `moov` box.
     pub(crate) async fn list_samples(&self, index: Bytes) -> Result<SampleTable, Unusual> {
         list_in_child(&self.media, index).await
+    }
+
+    /// Plans the cut of an MP4 or MOV.
+    pub(crate) async fn cut_original(&self, request: &CutRequest) -> Result<OriginalCut, CutError> {
+        cut_in_child(&self.media, request).await
     }
 
     /// Starts a pass that makes these tracks of the file at this URL.

@@ -2,10 +2,7 @@
 //!
 //! The child reads the content of a `moov` box from its standard input, and answers with its table.
 
-use std::{
-    io::{self, Read, Write},
-    path::PathBuf,
-};
+use std::io::{self, Read, Write};
 
 use bytes::Bytes;
 use vs_core::codec;
@@ -16,7 +13,7 @@ use vsd_core_media::upload::remux::{
     unusual::Unusual,
 };
 
-use super::child::output_for_input;
+use super::child::{ANSWER_BYTES_MAX, output_of_own_child};
 
 /// The only argument of the child. It is no interface for users.
 pub const CHILD_ARGUMENT: &str = "--internal-list-samples";
@@ -26,10 +23,7 @@ type Answer = Result<SampleTable, Unusual>;
 /// Starts the child and waits for its table. If it fails in any way, ffmpeg gets the file.
 #[boxed]
 pub(crate) async fn list_in_child(media: &MediaConfig, index: Bytes) -> Answer {
-    // This link leads to the running program even after an upgrade has replaced its file.
-    let program = PathBuf::from(format!("/proc/{}/exe", std::process::id()));
-
-    let answer = output_for_input(media, &program, &[CHILD_ARGUMENT], index.into()).await;
+    let answer = output_of_own_child(media, CHILD_ARGUMENT, index.into(), ANSWER_BYTES_MAX).await;
     let answer =
         answer.map_err(|error| Unusual(format!("its samples were not listed: {error:?}")))?;
     codec::decode(&answer).map_err(|error| Unusual(format!("its table is damaged: {error}")))?

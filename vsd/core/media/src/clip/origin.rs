@@ -1,5 +1,7 @@
 //! Writes into a clip's file when, where and with what it was recorded.
 
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
 use vs_library::dates::date::{LocalDate, Precision};
 
 use crate::{
@@ -17,16 +19,28 @@ pub struct Origin {
     pub camera: Camera,
 }
 
+/// An [`Origin`] as the file has it.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct OriginTags {
+    pub(super) creation_time: u32,
+    pub(super) meta_box: Bytes,
+}
+
 impl Origin {
+    #[must_use]
+    pub fn tags(&self) -> OriginTags {
+        OriginTags { creation_time: self.creation_time(), meta_box: self.meta_box().into() }
+    }
+
     /// Returns the date for the movie's header, or 0. Readers misread one before 1970.
-    pub(super) fn creation_time(&self) -> u32 {
+    fn creation_time(&self) -> u32 {
         let date = self.date.filter(|date| date.precision >= Precision::Day && date.utc_ms() > 0);
         date.and_then(|date| (date.utc_ms() / 1_000 + SECONDS_BEFORE_1970).try_into().ok())
             .unwrap_or(0)
     }
 
     /// Returns QuickTime's `meta` box, or nothing if there is no tag.
-    pub(super) fn meta_box(&self) -> Vec<u8> {
+    fn meta_box(&self) -> Vec<u8> {
         let Camera { make, model, place, .. } = &self.camera;
         let date = &self.date.map(|date| date.to_string());
 

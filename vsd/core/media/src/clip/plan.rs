@@ -12,7 +12,7 @@ use vs_core::{
 use crate::packaging::presentation::{Audience, Presentation, Stream};
 
 /// Times are named in milliseconds, so a keyframe that is earlier by less than one is at the start.
-const ROUNDING_US: u64 = 999;
+pub(super) const ROUNDING_US: u64 = 999;
 /// A shorter clip might have no frame of its audio.
 const LENGTH_US_MIN: u64 = 100_000;
 
@@ -37,16 +37,7 @@ impl ClipPlan {
         from_us: u64,
         to_us: Option<u64>,
     ) -> Result<Self, Failure> {
-        let duration_us = presentation.duration_us();
-        let end_us = to_us.map_or(duration_us, |to_us| to_us.min(duration_us));
-        if from_us >= duration_us {
-            let length = format_position(duration_us / 1_000);
-            return Err(invalid("the start is past the end of the video")
-                .because(format!("the video ends at {length}")));
-        }
-        if end_us < from_us + LENGTH_US_MIN {
-            return Err(invalid("the end must be at least 0.1 s after the start"));
-        }
+        let Range { end: end_us, .. } = marks_us(presentation.duration_us(), from_us, to_us)?;
 
         let picture = presentation.picture();
         let start_us = match picture {
@@ -55,13 +46,37 @@ impl ClipPlan {
         };
         let kept = KeptRange { start_us, end_us };
 
-        let streams = picture.into_iter().chain(presentation.audio(Audience::Source));
         let planned = |stream: &Stream| PlannedTrack {
             track: stream.track.clone(),
             bytes: fragments_in(stream, kept),
         };
-        Ok(Self { kept, tracks: streams.map(planned).collect() })
+        Ok(Self { kept, tracks: clipped_streams(presentation).map(planned).collect() })
     }
+}
+
+/// The stored tracks that a clip is made of: the video, and then the audio with its default first.
+pub fn clipped_streams(presentation: &Presentation) -> impl Iterator<Item = &Stream> {
+    presentation.picture().into_iter().chain(presentation.audio(Audience::Source))
+}
+
+/// Checks the marks against the length of the video. An end behind the video stands for its end.
+pub fn marks_us(duration_us: u64, from_us: u64, to_us: Option<u64>) -> Result<Range<u64>, Failure> {
+    let end_us = to_us.map_or(duration_us, |to_us| to_us.min(duration_us));
+    if from_us >= duration_us {
+        let length = format_position(duration_us / 1_000);
+        return Err(invalid("the start is past the end of the video")
+            .because(format!("the video ends at {length}")));
+    }
+    if end_us < from_us + LENGTH_US_MIN {
+        return Err(invalid("the end must be at least 0.1 s after the start"));
+    }
+    Ok(from_us..end_us)
+}
+
+/// Whether a clip between these marks can begin with a keyframe that is shown at this time.
+pub(super) fn can_start_at(key_us: u64, marks_us: &Range<u64>) -> bool {
+    key_us.saturating_add(ROUNDING_US) >= marks_us.start
+        && key_us.saturating_add(LENGTH_US_MIN) <= marks_us.end
 }
 
 /// The first time in a range at which the picture can begin.
@@ -72,7 +87,7 @@ fn first_start_us(picture: &Stream, range: Range<u64>) -> Result<u64, Failure> {
         return Ok(range.start);
     }
 
-    let is_in_range = |us: u64| us + ROUNDING_US >= range.start && us + LENGTH_US_MIN <= range.end;
+    let is_in_range = |us: u64| can_start_at(us, &range);
     let starts_us =
         |least| fragments.iter().filter(move |at| at.start >= least).map(|at| at.time_us);
 
@@ -91,9 +106,9 @@ fn first_start_us(picture: &Stream, range: Range<u64>) -> Result<u64, Failure> {
 }
 
 /// The refusal of a range without a keyframe, with the nearest ones.
-fn no_keyframe(keys_us: &[u64], from_us: u64) -> Failure {
+pub fn no_keyframe(keys_us: &[u64], from_us: u64) -> Failure {
     let (earlier, later) =
-        keys_us.split_at(keys_us.partition_point(|us| us + ROUNDING_US < from_us));
+        keys_us.split_at(keys_us.partition_point(|us| us.saturating_add(ROUNDING_US) < from_us));
     let position = |us: &u64| format_position(us / 1_000);
     let before = earlier.last().map_or(format_position(0), position);
 

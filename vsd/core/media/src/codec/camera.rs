@@ -18,5 +18,6 @@ pub struct Camera {
     pub utc_offset: Option<String>,
     /// Whether it writes its local time into the field for UTC.
     pub writes_local_time: bool,
+    pub has_timecode: bool,
     pub dated_frames: Option<DatedFrames>,
 }

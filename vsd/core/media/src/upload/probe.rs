@@ -156,6 +156,8 @@ impl Probe {
             |keys: &[&str]| keys.iter().find_map(|key| self.format.tags.get(key)).map(caption);
         let video = self.streams.iter().find(|stream| stream.codec_type == "video");
         let handler = video.and_then(|stream| stream.tags.get("handler_name")).unwrap_or_default();
+        let mut all_tags =
+            self.streams.iter().map(|stream| &stream.tags).chain([&self.format.tags]);
 
         Camera {
             make: tag(&[MAKE_TAG, "com.android.manufacturer", "make"]),
@@ -163,6 +165,7 @@ impl Probe {
             place: tag(&[PLACE_TAG, "location"]),
             utc_offset: tag(&["com.samsung.android.utc_offset"]),
             writes_local_time: ["GoPro", "Ambarella"].iter().any(|maker| handler.contains(maker)),
+            has_timecode: all_tags.any(|tags| tags.get("timecode").is_some()),
             dated_frames: video
                 .and_then(|stream| DatedFrames::of(&stream.codec_name, &stream.codec_tag_string)),
         }

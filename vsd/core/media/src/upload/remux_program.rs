@@ -3,7 +3,6 @@
 use std::{collections::VecDeque, ops::Range};
 
 use bytes::Bytes;
-use vs_core::{error::Failure, media::boxes::u32_at};
 
 use super::{
     host::{MediaHost, ProcessError, Program},
@@ -13,13 +12,9 @@ use super::{
         timeline::plan_timelines,
         unusual::Unusual,
     },
+    top_boxes::find_top_box,
     track_plan::{MediaPlan, TrackPlan},
 };
-
-/// The most boxes before the index. An ordinary file has fewer than five.
-const BOXES_MAX: usize = 16;
-/// The header of a box whose length has 64 bits.
-const LONG_HEADER_BYTES: usize = 16;
 
 /// A pass that copies the samples which the table of its file lists. It fails with
 /// [`ProcessError::Failed`] if the file turns out to be unusual.
@@ -43,7 +38,8 @@ impl<'a, W: MediaHost> RemuxProgram<'a, W> {
         tracks: &[TrackPlan],
         file_bytes: u64,
     ) -> Result<Self, ProcessError> {
-        let found = find_index(host, file_bytes).await.map_err(ProcessError::NotRunnable)?;
+        let found =
+            find_top_box(host, file_bytes, *b"moov").await.map_err(ProcessError::NotRunnable)?;
         let Some(range) = found.filter(|range| range.end - range.start <= INDEX_BYTES_MAX as u64)
         else {
             return Err(Unusual::from("its index is missing or too long").into());
@@ -76,33 +72,4 @@ impl<W: MediaHost> Program for RemuxProgram<'_, W> {
 async fn read(host: &impl MediaHost, range: Range<u64>) -> Result<Bytes, ProcessError> {
     let bytes = usize::try_from(range.end - range.start).unwrap_or(usize::MAX);
     host.read_file(range.start, bytes).await.map_err(ProcessError::NotRunnable)
-}
-
-/// Where the content of the `moov` box lies.
-async fn find_index(host: &impl MediaHost, file_bytes: u64) -> Result<Option<Range<u64>>, Failure> {
-    let mut at = 0;
-    for _ in 0..BOXES_MAX {
-        if file_bytes - at < LONG_HEADER_BYTES as u64 {
-            break;
-        }
-        let header = host.read_file(at, LONG_HEADER_BYTES).await?;
-        let Some(content) = content_of(&header, at).filter(|it| it.end <= file_bytes) else {
-            break;
-        };
-
-        if header.get(4..8) == Some(b"moov") {
-            return Ok(Some(content));
-        }
-        at = content.end;
-    }
-    Ok(None)
-}
-
-/// Where the content of the box at this offset lies, by its first bytes.
-fn content_of(header: &[u8], at: u64) -> Option<Range<u64>> {
-    let (header_bytes, length) = match u32_at(header, 0)? {
-        1 => (LONG_HEADER_BYTES as u64, u64::from_be_bytes(*header.get(8..)?.first_chunk()?)),
-        length => (8, length.into()),
-    };
-    (length >= header_bytes).then_some(at + header_bytes..at.checked_add(length)?)
 }

@@ -53,6 +53,8 @@ pub(crate) struct TrimForm {
     revision: u64,
     /// A UUID that the question has drawn. Without it, the question is asked.
     confirmed: String,
+    /// The question has said what the trimmed video loses of the original.
+    accept_loss: bool,
 }
 
 impl TrimForm {
@@ -70,6 +72,7 @@ impl TrimForm {
             upload: self.confirmed.clone(),
             if_revision: self.revision,
             dry_run: self.confirmed.is_empty(),
+            accept_loss: self.accept_loss,
         })
     }
 }
@@ -175,7 +178,13 @@ fn ask(gateway: &Gateway, call: &Call, plan: &v1::Clip, form: TrimForm) -> Reply
         let seconds = plan.start_moved_ms as f64 / 1_000.0;
         sentences.push(format!("It starts {seconds} s after your mark, at the next keyframe"));
     }
-    sentences.extend(plan.warnings.iter().map(|warning| format!("Note that {warning}")));
+
+    let loses_original = form.replace && !plan.losses.is_empty();
+    if loses_original {
+        sentences.push(format!("The result is not the original: {}", plan.losses.join("; ")));
+    }
+    let notes = plan.warnings.iter().filter(|it| !loses_original || !plan.losses.contains(it));
+    sentences.extend(notes.map(|warning| format!("Note that {warning}")));
     if form.replace {
         let kept_ms =
             gateway.meta().local().view().setting(SettingName::TrashKeep).map_err(Failure::from)?;
@@ -187,7 +196,9 @@ fn ask(gateway: &Gateway, call: &Call, plan: &v1::Clip, form: TrimForm) -> Reply
 
     let id = plan.video.as_ref().map_or("", |video| &video.id);
     let marks = serde_html_form::to_string(&form).unwrap_or_default();
-    let (title, yes) = if form.replace {
+    let (title, yes) = if loses_original {
+        ("Trim the video and lose its original?", "Trim anyway")
+    } else if form.replace {
         ("Trim the video?", "Trim")
     } else {
         ("Create the clip?", "Create clip")
@@ -198,5 +209,6 @@ fn ask(gateway: &Gateway, call: &Call, plan: &v1::Clip, form: TrimForm) -> Reply
         yes,
         back: &format!("/trim/{id}?{marks}"),
     };
-    Ok(question.ask(call, &TrimForm { confirmed: Uuid::new_v4().to_string(), ..form }))
+    let confirmed = Uuid::new_v4().to_string();
+    Ok(question.ask(call, &TrimForm { confirmed, accept_loss: loses_original, ..form }))
 }
