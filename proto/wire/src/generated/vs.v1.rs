@@ -21906,6 +21906,12 @@ pub struct PollResponse {
     /// The last entry that the node has applied. Earlier releases leave it out.
     #[prost(message, optional, tag = "5")]
     pub applied: ::core::option::Option<LogPosition>,
+    /// The address of the answering process.
+    #[prost(string, tag = "6")]
+    pub addr: ::prost::alloc::string::String,
+    /// The address that the cluster has recorded for the asking node.
+    #[prost(string, tag = "7")]
+    pub caller_addr: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ElectRequest {}

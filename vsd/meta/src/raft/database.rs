@@ -124,7 +124,7 @@ fn table_options() -> BlockBasedOptions {
     tables
 }
 
-/// Options of the state, whose writes are not synced: a power cut may leave a hole anywhere in its
+/// Options of the state, whose writes a sole voter does not sync: a power cut may leave a hole anywhere in its
 /// write-ahead log. It opens as it was before the hole, and the Raft log has the rest.
 pub(crate) fn state_options() -> Options {
     let mut options = options();

@@ -173,6 +173,15 @@ fn read_key<T: DeserializeOwned>(db: &DB, key: &'static [u8]) -> Result<Option<T
     bytes.map(|bytes| codec::decode(&bytes)).transpose().map_err(|why| StateError::Mark(key, why))
 }
 
+/// How applied entries survive a power cut.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Durability {
+    /// They are on the disk before anybody reads them.
+    Synced,
+    /// They are applied again from the log.
+    Replayed,
+}
+
 impl Generation {
     /// Opens the database in this folder, or creates it.
     pub(crate) fn open(path: PathBuf) -> Result<Self, OpenError> {
@@ -194,8 +203,17 @@ impl Generation {
         Ok(rocksdb::checkpoint::Checkpoint::new(&self.db)?.create_checkpoint(folder)?)
     }
 
-    /// Applies entries in order as one batch; returns the response to each.
+    /// Applies entries in order as one batch, without a sync; returns the response to each.
     pub(crate) fn apply(&self, entries: &[LogEntry]) -> Result<Vec<Response>, StateError> {
+        self.apply_with(entries, Durability::Replayed)
+    }
+
+    /// Like [`Self::apply`], with a choice of how the result survives a power cut.
+    pub(crate) fn apply_with(
+        &self,
+        entries: &[LogEntry],
+        durability: Durability,
+    ) -> Result<Vec<Response>, StateError> {
         let tables = CachedTables { tables: DbTables(&self.db), cache: Arc::default() };
         let mut txn = Txn::new(&tables);
         let mut answers = Vec::with_capacity(entries.len());
@@ -233,7 +251,7 @@ impl Generation {
             if let Some(wall_ms) = entries.iter().rev().find_map(wall_ms) {
                 writes.insert(LAST_WALL_MS.to_vec(), Some(wall_ms.to_be_bytes().to_vec()));
             }
-            self.write(writes, membership.as_ref(), last.log_id, chain)?;
+            self.write(writes, membership.as_ref(), last.log_id, chain, durability)?;
         }
         Ok(answers)
     }
@@ -251,19 +269,19 @@ impl Generation {
         let writes = txn.into_writes();
         let chain = extend_chain(self.chain()?, at.index, &writes);
 
-        self.write(writes, Some(&members), at, chain)?;
+        self.write(writes, Some(&members), at, chain, Durability::Replayed)?;
         self.flush()?;
         Ok(changed)
     }
 
-    /// Writes the changes, the id of their last entry and the chain as one atomic batch, without a
-    /// sync.
+    /// Writes the changes, the id of their last entry and the chain as one atomic batch.
     fn write(
         &self,
         writes: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
         members: Option<&Membership>,
         applied: LogId,
         chain: [u8; 32],
+        durability: Durability,
     ) -> Result<(), StateError> {
         let mut batch = WriteBatch::default();
         for (key, value) in &writes {
@@ -281,9 +299,13 @@ impl Generation {
         // This comes first, so that no reader has a state whose changes are not listed.
         lock(&self.asset_changes).record(applied.index, writes.keys());
 
+        // RocksDB shows a synced write to readers only after its sync.
+        let mut options = WriteOptions::default();
+        options.set_sync(durability == Durability::Synced);
+
         // under the lock, so that a state and its changed keys are of the same moment
         let mut changed = write_lock(&self.changed);
-        self.db.write_opt(batch, &WriteOptions::default())?;
+        self.db.write_opt(batch, &options)?;
         if let Some(keys) = &mut *changed {
             keys.extend(writes.into_keys().filter(|key| Catalog::depends_on(key)));
         }

@@ -30,7 +30,8 @@ use std::{
 };
 
 use openraft::{
-    CommittedLeaderId, ErrorSubject, ErrorVerb, LogState, OptionalSend, RaftLogReader,
+    CommittedLeaderId, EntryPayload, ErrorSubject, ErrorVerb, LogState, OptionalSend,
+    RaftLogReader,
     storage::{LogFlushed, RaftLogStorage},
 };
 use rocksdb::{DB, Direction, IteratorMode, ReadOptions, WriteBatch};
@@ -513,8 +514,13 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
                 crc = Crc::of(&bytes).0,
                 "append"
             );
-            if let openraft::EntryPayload::Normal(normal) = &entry.payload {
-                record_append(index, &normal.command);
+            match &entry.payload {
+                EntryPayload::Normal(normal) => record_append(index, &normal.command),
+                EntryPayload::Membership(members) => {
+                    let prepared = self.0.state.prepare_for_voters(&members.voter_ids().collect());
+                    prepared.map_err(|error| unwritable(LogError::State(error)))?;
+                }
+                EntryPayload::Blank => {}
             }
             batch.put(key(index), bytes);
         }

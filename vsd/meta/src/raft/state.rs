@@ -1,8 +1,12 @@
 //! The state that the log leads to, in `state/`: one database for each generation, and the
 //! snapshots.
 //!
-//! Invariant: an installed snapshot becomes a new generation, durable as a whole before the pointer
-//! names it. Exactly one generation is current, whatever is interrupted.
+//! Invariants:
+//! - An installed snapshot becomes a new generation, durable as a whole before the pointer names it.
+//!   Exactly one generation is current, whatever is interrupted.
+//! - After a power cut, a node serves no older state than before. It may start without a quorum, which
+//!   alone could tell what was committed, so entries are synced as they are applied. Only a sole voter
+//!   saves that sync: it applies its whole log again before it serves.
 //!
 //! | name in `state/` | content |
 //! |---|---|
@@ -11,7 +15,7 @@
 //! | `snapshots/*.snapshot` | snapshots ([`super::snapshot_file`]) |
 
 use std::{
-    collections::VecDeque,
+    collections::{BTreeSet, VecDeque},
     fs::{self, File},
     io,
     path::{Path, PathBuf},
@@ -29,6 +33,7 @@ use openraft::{
 use tokio::sync::watch;
 use vs_core::{
     backoff::Backoff,
+    id::NodeId,
     sync::{lock, read_lock, write_lock},
 };
 use vsd_base::{
@@ -40,9 +45,9 @@ use vsd_core_state::meta::{Command, table::Response};
 use super::{
     database::{OpenError, sync_dir},
     generation::{
-        BATCH_ENTRIES, CHECKPOINT, Generation, LAST_WALL_MS, Pointer, StateError, StateRead,
-        generation_folder, open_generation, read_pointer, read_snapshot_meta, remove_dir_if_exists,
-        remove_others, trace, write_pointer,
+        BATCH_ENTRIES, CHECKPOINT, Durability, Generation, LAST_WALL_MS, Pointer, StateError,
+        StateRead, generation_folder, open_generation, read_pointer, read_snapshot_meta,
+        remove_dir_if_exists, remove_others, trace, write_pointer,
     },
     snapshots::{SnapshotError, SnapshotStore},
     types::{
@@ -72,6 +77,8 @@ struct Shared {
     is_receiving: AtomicBool,
     /// Entries up to this index are durable in the state.
     flushed: AtomicU64,
+    /// This node, if it has been the only voter since it started. The lock is held during an apply.
+    sole_voter: Mutex<Option<NodeId>>,
     /// An install or an entry has failed: the state stays as it is.
     broken: watch::Sender<bool>,
     /// The step of an install at which a test lets the process die.
@@ -114,6 +121,7 @@ impl StateStore {
             applied: watch::Sender::new(applied.map_or(0, |id| id.index)),
             is_receiving: AtomicBool::new(false),
             flushed: AtomicU64::new(0),
+            sole_voter: Mutex::default(),
             broken: watch::Sender::new(false),
             #[cfg(test)]
             crash_at: u32::MAX.into(),
@@ -205,9 +213,29 @@ impl StateStore {
         if self.0.flushed.load(Ordering::SeqCst) >= index { Ok(()) } else { self.flush() }
     }
 
+    /// Stops syncing applied entries, because this node is the only voter.
+    pub(crate) fn set_sole_voter(&self, node: NodeId) {
+        *lock(&self.0.sole_voter) = Some(node);
+    }
+
+    /// Must precede an entry that sets the voters. Once that is in the log, a node that was the only voter
+    /// may need others to apply its log again, so what it has applied is synced.
+    pub(crate) fn prepare_for_voters(&self, voters: &BTreeSet<u64>) -> Result<(), rocksdb::Error> {
+        let mut sole_voter = lock(&self.0.sole_voter);
+        match sole_voter.take_if(|node| *voters != BTreeSet::from([node.0])) {
+            Some(_) => self.generation().db.flush_wal(true),
+            None => Ok(()),
+        }
+    }
+
     /// Applies entries in order and answers each.
     fn apply_batch(&self, entries: &[LogEntry]) -> Result<Vec<Response>, StateError> {
-        let answers = self.generation().apply(entries)?;
+        let sole_voter = lock(&self.0.sole_voter);
+        let durability =
+            if sole_voter.is_some() { Durability::Replayed } else { Durability::Synced };
+        let answers = self.generation().apply_with(entries, durability)?;
+        drop(sole_voter);
+
         for (entry, answer) in entries.iter().zip(&answers) {
             steps::record_entry("apply", entry.log_id.index, answer);
         }
@@ -361,7 +389,14 @@ impl RaftStateMachine<TypeConfig> for StateStore {
             if batch.is_empty() {
                 return Ok(answers);
             }
-            let answered = self.apply_batch(&batch);
+
+            // A sync must not hold up the tasks that send heartbeats.
+            let is_synced = lock(&self.0.sole_voter).is_none();
+            let answered = if is_synced {
+                blocking(self, move |store| store.apply_batch(&batch)).await
+            } else {
+                self.apply_batch(&batch)
+            };
             if answered.is_err() {
                 self.0.broken.send_replace(true);
             }

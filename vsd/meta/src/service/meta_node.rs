@@ -309,6 +309,7 @@ impl MetaNode {
         if voters != [options.node.0] {
             return Ok(());
         }
+        self.state.set_sole_voter(options.node);
 
         let leads = self
             .raft
