@@ -33,7 +33,9 @@ use vsd_cluster::{
         first_start::{StartMode, open_data_dir},
         marker::MarkerFile,
         recovery_method::RecoveryMethod,
-        request::{Seeds, join_cluster, members_for_rejoin, rejoin_cluster, source_ip},
+        request::{
+            Seeds, check_not_running, join_cluster, members_for_rejoin, rejoin_cluster, source_ip,
+        },
     },
     journal::{
         absent_dirs,
@@ -166,6 +168,7 @@ async fn run_node(
     let keys = NodeKeys { storage: keys, journaled: disks.current_key_files() };
     key_files::repair(&keys.journaled, &config.node.data_dir)?;
 
+    check_not_running(config, &data).await?;
     let listeners = bind_ports(config).await?;
 
     let seeds = tokio::select! {
@@ -709,6 +712,9 @@ async fn wait_for_fatal_error(meta: &Meta, restart_needed: &Notify) -> Failure {
             if let Err(failure) =
                 ephemeral::check_not_removed(meta).and(meta.check_not_rolled_back())
             {
+                return failure;
+            }
+            if let Err(failure) = meta.check_no_twin().await {
                 return failure;
             }
             meta.poller().next_poll(FATAL_POLL_INTERVAL).await;

@@ -23,14 +23,15 @@ use vsd_core_state::meta::table::NodeSpec;
 use vsd_meta::{
     raft::{
         offline::read_incarnation,
-        peers::{PeerError, call_addr},
+        peers::{PeerError, PeerIdentity, call_addr},
+        twins::TwinProbe,
     },
     service::admission::{JOIN_HINT, token_needed},
     tls::node::NodeTls,
 };
 
 use super::{
-    data_dir::{DataDir, NodeStage},
+    data_dir::{DataDir, NodeIdentity, NodeStage},
     marker::MarkerFile,
     recovery_method::RecoveryMethod,
 };
@@ -47,6 +48,22 @@ pub type Seeds = Vec<(NodeId, String)>;
 /// The local address of connections to other nodes, if `node.listen` names one.
 pub fn source_ip(config: &Config) -> Option<IpAddr> {
     Some(config.node.listen.ip()).filter(|ip| !ip.is_unspecified())
+}
+
+/// Refuses a copy of a data directory while the node runs from another. Call it before the node listens.
+#[boxed]
+pub async fn check_not_running(config: &Config, data: &DataDir) -> Result<(), Failure> {
+    let NodeIdentity { cluster, incarnation, node, stage, .. } = data.identity;
+    if stage != NodeStage::Member {
+        return Ok(());
+    }
+
+    let probe = TwinProbe {
+        me: PeerIdentity { cluster, incarnation, node },
+        connector: NodeTls::load(config, node)?.connector.clone(),
+        source_ip: source_ip(config),
+    };
+    probe.check_before_start(&data.meta()).await
 }
 
 /// Asks `members` to admit a new node. For a node that was a member, checks that they belong to its

@@ -24,4 +24,5 @@ pub(crate) mod snapshots;
 pub mod staged;
 pub(crate) mod state;
 mod torn_wal;
+pub mod twins;
 pub(crate) mod types;

@@ -164,6 +164,13 @@ pub fn read_incarnation(dir: &Path) -> Option<u64> {
     Some(cluster.incarnation.into())
 }
 
+/// The recorded addresses of the members. A state that cannot be read has none, and stops the start anyway.
+pub(crate) fn read_addresses(dir: &Path) -> BTreeMap<NodeId, String> {
+    let Ok(Some(state)) = OfflineState::open(&dir.join("state")) else { return BTreeMap::new() };
+    let nodes = View::new(&state.tables()).all_nodes().unwrap_or_default();
+    nodes.into_iter().filter(|node| !node.removed).map(|node| (node.id, node.spec.addr)).collect()
+}
+
 /// Reads whose metadata a folder holds, for a node whose `node.toml` is damaged.
 pub fn read_owner(dir: &Path) -> Option<LoadedSnapshot> {
     let offline = OfflineMeta::open(dir).ok()?;

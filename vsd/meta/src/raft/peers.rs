@@ -172,6 +172,11 @@ impl Peers {
         self.0.identity
     }
 
+    /// The local address of the connections, and what secures them.
+    pub(crate) fn transport(&self) -> (Option<IpAddr>, Connector) {
+        (self.0.from, self.0.connector.clone())
+    }
+
     /// Sets the address of a node.
     pub(crate) fn set_addr(&self, node: NodeId, addr: &str) {
         if !addr.is_empty() {
@@ -388,8 +393,10 @@ impl Peers {
             )));
         }
 
-        // its address may have changed since the state was written
-        self.set_addr(from, text(metadata, ADDR));
+        // Its address may have changed since the state was written. A caller with this node's id is its twin.
+        if from != me.node {
+            self.set_addr(from, text(metadata, ADDR));
+        }
         Ok(from)
     }
 }

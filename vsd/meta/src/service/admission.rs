@@ -20,7 +20,11 @@ use vsd_core_state::{
 
 use super::meta_node::MetaNode;
 use crate::{
-    raft::{quorum::probe_node, types::MetaError},
+    raft::{
+        quorum::probe_node,
+        twins::{TwinProbe, running_elsewhere},
+        types::MetaError,
+    },
     tls::node::Transport,
 };
 
@@ -117,6 +121,16 @@ impl MetaNode {
                 false
             }
         }
+    }
+
+    /// The address that this node's state has for a node.
+    pub(crate) fn recorded_addr(&self, node: NodeId) -> Option<String> {
+        Some(self.state.read().view().node(node).ok()??.spec.addr)
+    }
+
+    pub(crate) fn twin_probe(&self) -> TwinProbe {
+        let (source_ip, connector) = self.peers.transport();
+        TwinProbe { me: self.peers.me(), connector, source_ip }
     }
 
     /// A member needs its certificate, any other node a token. Returns whether a token was used.
@@ -225,12 +239,10 @@ impl MetaNode {
         let previous = NodeId(join.node);
         if previous == self.node || probe_node(&self.peers, previous, PROBE_TIMEOUT).await.answered
         {
-            return Err(Failure::new(
-                ErrorCode::Conflict,
-                format!("{previous} is running elsewhere"),
-            )
-            .because("this directory is a copy of that node's data directory; nothing was changed")
-            .hint("join as a new node with an empty directory: `--data-dir DIR`"));
+            return Err(running_elsewhere(
+                previous,
+                &self.peers.addr(previous).unwrap_or_default(),
+            ));
         }
 
         self.read_barrier.wait().await?;
@@ -261,6 +273,10 @@ impl MetaNode {
                 code: ErrorCode::Conflict,
                 ..MetaError::Removed { node, member }.into()
             });
+        }
+
+        if let Some(known) = &known {
+            self.twin_probe().check_move(node, &known.spec.addr, &join.addr).await?;
         }
 
         let readmitted = match known {

@@ -246,6 +246,8 @@ impl peer_server::Peer for PeerService {
             term: metrics.current_term,
             caller_removed,
             applied: position_of(self.0.state.read().tables()).ok().map(position_to_wire),
+            addr: self.0.peers.addr(self.0.node).unwrap_or_default(),
+            caller_addr: self.0.recorded_addr(from).unwrap_or_default(),
         }))
     }
 

@@ -47,6 +47,22 @@ impl Meta {
         self.local()
     }
 
+    /// Fails if this node is recorded at another address, and a [twin](crate::raft::twins) runs there.
+    #[boxed]
+    pub async fn check_no_twin(&self) -> Result<(), Failure> {
+        let node = self.inner.node;
+        let own_addr = self.inner.peers.addr(node).unwrap_or_default();
+
+        // The log goes to the recorded address, so this node may hear of a change only with a heartbeat.
+        let reported = self.cluster_state().nodes.into_iter().find(|info| info.id == node.0);
+        for recorded in
+            reported.map(|info| info.addr).into_iter().chain(self.inner.recorded_addr(node))
+        {
+            self.inner.twin_probe().check_move(node, &recorded, &own_addr).await?;
+        }
+        Ok(())
+    }
+
     /// Every registered node, with its values from the last heartbeat.
     pub fn node_infos(&self, view: &View<'_>) -> Result<Vec<v1::NodeInfo>, Failure> {
         let cluster = self.cluster_state();
