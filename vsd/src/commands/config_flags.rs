@@ -9,12 +9,14 @@ use clap::Args;
 use vs_client::cli::{
     HintTarget,
     flags::{is_host_port, not_host_port},
+    marker::NodeMarker,
 };
 use vs_core::{
     error::Failure,
     text::{shell_quote, shell_quote_path},
 };
-use vsd_base::config::{Config, ConfigSources, NodeConfig, environment};
+use vsd_base::config::{Config, ConfigSources, NodeConfig, RememberedSetup, environment};
+use vsd_cluster::join::data_dir;
 
 /// Commands that take all of [`ConfigFlags`].
 const NODE_COMMANDS: [&str; 6] =
@@ -94,6 +96,27 @@ pub(super) fn load_config(sources: &ConfigSources) -> Result<Config, Failure> {
     let config = Config::load(sources)?;
     install_hint_target(sources, &config);
     Ok(config)
+}
+
+/// Adds the configuration file of this user's only node, if nothing in `sources` names a node. That file may
+/// put the data directory anywhere, so that only the node's marker leads to it.
+pub(super) fn with_file_of_only_node(sources: ConfigSources) -> ConfigSources {
+    let is_default = |config: Config| config.node.data_dir == NodeConfig::default().data_dir;
+    let names_no_node = sources.file.is_none()
+        && Config::load(&sources).is_ok_and(is_default)
+        && data_dir::is_unused(&NodeConfig::default().data_dir).unwrap_or(false);
+    if !names_no_node {
+        return sources;
+    }
+
+    let [only] = &NodeMarker::of_this_user()[..] else { return sources };
+    let data_dir = Path::new(&only.data_dir);
+    let with_file = ConfigSources {
+        file: RememberedSetup::config_of(data_dir).ok().flatten(),
+        ..sources.clone()
+    };
+    let leads_there = Config::load(&with_file).is_ok_and(|config| config.node.data_dir == data_dir);
+    if leads_there { with_file } else { sources }
 }
 
 /// Makes the commands in hints repeat the flags of `sources`.

@@ -16,6 +16,7 @@ use vsd_cluster::join::{
     first_start::{StartMode, open_data_dir, owner_of_chunks},
     marker::MarkerFile,
     request::{Seeds, join_cluster, members_for_rejoin, rejoin_cluster},
+    setup,
 };
 use vsd_core_engine::{copies::dirs::Copies, storage::Disk};
 use vsd_store::storage::{disk::ReadOnlyDisk, topology::Topology};
@@ -23,6 +24,7 @@ use vsd_store::storage::{disk::ReadOnlyDisk, topology::Topology};
 use super::{
     config_flags::{ConfigFlags, host_port},
     file_owner::{FileOwner, check_access},
+    new_chunk_dirs::NewChunkDirs,
 };
 
 /// How long a person waits for the cluster to admit the node.
@@ -83,7 +85,9 @@ pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
     } else {
         StartMode::Join(args.join.clone())
     };
+    let new_dirs = NewChunkDirs::plan(&config)?;
     let (cluster, node) = create_node(&config, &mode).await?;
+    new_dirs.create()?;
 
     let mut done = format!("✓ {} is {node} of cluster {}", root.display(), cluster.short());
     if args.join.is_empty()
@@ -91,6 +95,7 @@ pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
     {
         done += &format!("\n  a disk failure would lose the videos on that disk: {advice}");
     }
+    done += &new_dirs.remaining_steps();
     report(&done, owner.is_some())
 }
 
@@ -104,6 +109,7 @@ pub(super) async fn create_node(
 
     let mut data = open_data_dir(config, mode, marker.as_ref()).await?;
     admitted_in_time(members, join_cluster(&mut data, config, members)).await?;
+    setup::remember(config)?;
 
     let NodeIdentity { cluster, node, .. } = data.identity;
     if let Some(marker) = &marker {

@@ -22,7 +22,7 @@ use vsd_cluster::join::data_dir;
 use vsd_core_engine::storage::InspectError;
 use vsd_store::storage::identity::{ClaimError, DirIdentity, FsckMarker, flock_dir};
 
-use super::config_flags::{key_value, load_config};
+use super::config_flags::{key_value, load_config, with_file_of_only_node};
 
 /// A directory of superblocks that is this node's.
 #[derive(Clone, Debug)]
@@ -164,13 +164,18 @@ pub(crate) struct NodeArgs {
 impl NodeArgs {
     /// Loads the configuration, with these flags over the file and the environment.
     pub(crate) fn config(&self) -> Result<Config, Failure> {
+        load_config(&self.sources())
+    }
+
+    /// Like [`Self::config`], for the node that a plain `vsd start` would start.
+    pub(crate) fn config_of_started(&self) -> Result<Config, Failure> {
+        load_config(&with_file_of_only_node(self.sources()))
+    }
+
+    fn sources(&self) -> ConfigSources {
         let dir = self.data_dir.as_ref().map(|dir| dir.to_string_lossy().into_owned());
         let mut overrides = self.set.clone();
         overrides.extend(dir.map(|dir| ("node.data_dir".to_owned(), dir)));
-        load_config(&ConfigSources {
-            file: self.config.clone(),
-            environment: environment(),
-            overrides,
-        })
+        ConfigSources { file: self.config.clone(), environment: environment(), overrides }
     }
 }

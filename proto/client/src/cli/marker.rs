@@ -62,16 +62,22 @@ impl NodeMarker {
         flags.replace(&format!(" --listen {}", self.addr), "")
     }
 
+    /// The markers in the default folder, beginning with the one that was written last.
+    #[must_use]
+    pub fn of_this_user() -> Vec<Self> {
+        let listing = Self::default_dir().and_then(|dir| fs::read_dir(dir).ok());
+        let mut files: Vec<_> = listing.into_iter().flatten().flatten().collect();
+        files.sort_by_key(|file| file.metadata().and_then(|metadata| metadata.modified()).ok());
+        files.iter().rev().filter_map(|file| Self::read(&file.path())).collect()
+    }
+
     /// The node of this user that listened last at one of these addresses.
     #[must_use]
     pub fn listening_at(addrs: &[String]) -> Option<Self> {
-        let mut files: Vec<_> = fs::read_dir(Self::default_dir()?).ok()?.flatten().collect();
-        files.sort_by_key(|file| file.metadata().and_then(|metadata| metadata.modified()).ok());
-
         let on_loopback =
             |addr: &str| addr.replace("0.0.0.0", "127.0.0.1").replace("localhost", "127.0.0.1");
-        let mut markers = files.iter().rev().filter_map(|file| Self::read(&file.path()));
-        markers
+        Self::of_this_user()
+            .into_iter()
             .find(|marker| addrs.iter().any(|addr| on_loopback(addr) == on_loopback(&marker.addr)))
     }
 }

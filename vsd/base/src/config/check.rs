@@ -34,6 +34,7 @@ const LOG_TARGETS: &[&str] =
 /// Every key with a wrong value, and why it is wrong.
 pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
     let Config {
+        file: _,
         node,
         log,
         metadata,

@@ -35,6 +35,9 @@ pub struct Config {
     pub live: LiveConfig,
     pub oidc: OidcConfig,
     pub traces: TracesConfig,
+    /// The file that it was read from.
+    #[serde(skip)]
+    pub file: Option<PathBuf>,
 }
 
 /// The section `[node]`: the node's data directory, roles and addresses.

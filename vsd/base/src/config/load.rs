@@ -13,6 +13,7 @@ use super::{
     addresses::{ADDRESS_KEYS, RememberedAddresses},
     check::wrong_values,
     keys::{Config, StorageConfig},
+    setup::RememberedSetup,
 };
 
 /// Where values come from, lowest precedence first.
@@ -32,26 +33,21 @@ impl Config {
     /// # Errors
     /// `Config` with every mistake, each with its file and line, variable or flag.
     pub fn load(sources: &ConfigSources) -> Result<Self, Failure> {
+        let file = match &sources.file {
+            Some(file) => Some(file.clone()),
+            None => remembered_file(sources)?,
+        };
+
         let mut values = Values::default();
-        if let Some(path) = &sources.file {
+        if let Some(path) = &file {
             values.add_file(path)?;
         }
 
         let mut given = values.changed_addresses();
-        for (name, text) in &sources.environment {
-            let Some(key) = Self::keys().into_iter().find(|key| env_var_name(key) == *name) else {
-                continue;
-            };
-            values.add(&key, parse_value(&key, text), format!("{name}: "));
-            given.push((key, text.clone()));
-        }
-        for (key, text) in &sources.overrides {
-            values.add(key, parse_value(key, text), String::new());
-            given.push((key.clone(), text.clone()));
-        }
+        given.extend(values.add_variables_and_flags(sources));
         values.add_remembered(&given)?;
 
-        let config = values.to_config()?;
+        let config = Self { file, ..values.to_config()? };
         let Values { places, mut mistakes, .. } = values;
         for (key, why) in wrong_values(&config) {
             mistakes.push(format!("{}{key}: {why}", places.get(key).map_or("", String::as_str)));
@@ -93,6 +89,25 @@ impl Config {
     }
 }
 
+/// Returns the file with which the node of the data directory in `sources` was last started.
+fn remembered_file(sources: &ConfigSources) -> Result<Option<PathBuf>, Failure> {
+    let mut values = Values::default();
+    values.add_variables_and_flags(sources);
+    let data_dir = values.to_config()?.node.data_dir;
+
+    let Some(file) = RememberedSetup::config_of(&data_dir)? else { return Ok(None) };
+    match std::fs::File::open(&file) {
+        Ok(_) => Ok(Some(file)),
+        Err(error) => Err(Failure::new(
+            ErrorCode::Config,
+            format!("cannot read {}", file.display()),
+        )
+        .because(error)
+        .because(format!("the node in {} was last started with it", data_dir.display()))
+        .hint("restore it, or name another with `--config FILE`; `--config /dev/null` means none")),
+    }
+}
+
 /// The values so far that have the right type.
 #[derive(Default)]
 struct Values {
@@ -111,6 +126,24 @@ impl Values {
             .map_err(|error: toml::de::Error| config_error(error.message()))?;
         config.expand_home();
         Ok(config)
+    }
+
+    /// Adds the environment and then the flags. Returns their keys and values.
+    fn add_variables_and_flags(&mut self, sources: &ConfigSources) -> Vec<(String, String)> {
+        let mut given = Vec::new();
+        for (name, text) in &sources.environment {
+            let Some(key) = Config::keys().into_iter().find(|key| env_var_name(key) == *name)
+            else {
+                continue;
+            };
+            self.add(&key, parse_value(&key, text), format!("{name}: "));
+            given.push((key, text.clone()));
+        }
+        for (key, text) in &sources.overrides {
+            self.add(key, parse_value(key, text), String::new());
+            given.push((key.clone(), text.clone()));
+        }
+        given
     }
 
     /// The addresses that differ from their defaults. A file that was made from the sample sets all keys.

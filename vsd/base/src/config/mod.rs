@@ -1,5 +1,6 @@
 //! The daemon's configuration: a TOML file, overridden by the environment, then by `--set` and
-//! flags. Addresses that `vsd start` was given replace the defaults.
+//! flags. Addresses that `vsd start` was given replace the defaults. Without `--config`, the file is
+//! the one that the data directory remembers.
 //!
 //! Invariants:
 //! - Every key has a default, an environment variable `VSD_SECTION_KEY`, and a line in
@@ -10,6 +11,7 @@ mod addresses;
 mod check;
 mod keys;
 mod load;
+mod setup;
 mod units;
 
 pub use addresses::{ADDRESS_KEYS, RememberedAddresses};
@@ -21,4 +23,5 @@ pub use keys::{
 pub use keys::{is_safe_url, node_spec, parse_network};
 pub use load::environment;
 pub use load::{ConfigSources, env_var_name};
+pub use setup::RememberedSetup;
 pub use units::{ByteRate, ByteSize, HumanDuration};

@@ -46,7 +46,7 @@ use vsd_store::storage::{
     topology::Topology,
 };
 
-use super::{data_dir::DataDir, forgotten_dirs::check_none_forgotten};
+use super::{data_dir::DataDir, forgotten_dirs::check_none_forgotten, setup};
 use crate::disks::policy::MetaPolicy;
 
 /// How long a node that starts waits for a quorum before it serves without one what it has.
@@ -141,6 +141,9 @@ impl NodeRegistration {
     }
 
     async fn register(&self, meta: &Meta) -> Result<Vec<DirId>, Failure> {
+        // This records the node's address too.
+        meta.check_no_twin().await?;
+
         let dirs = self.dirs.iter().map(|(_, dir)| dir.clone()).collect();
         let update = Command::NodeUpdate { node: self.node, spec: self.spec.clone(), dirs };
         match meta.propose(update).await?.into_result()? {
@@ -168,6 +171,7 @@ pub async fn open_storage_dirs(
     let mut unusable = Vec::new();
     let known_here = registered_dirs(&state.view(), node)?;
     check_none_forgotten(config, &known_here)?;
+    setup::check_nothing_forgotten(config)?;
     let mut claimed = claim_dirs(config, data, &known_here, &mut unusable);
 
     // The ids are placeholders until the cluster, or else this node's state, has given them.
@@ -243,7 +247,13 @@ pub async fn open_storage_dirs(
             registration.register(meta).await?;
         }
     }
-    Ok((assemble_store(config, meta, dirs, unusable)?, registration))
+    let store = assemble_store(config, meta, dirs, unusable)?;
+
+    // A node on a full disk must still start.
+    if let Err(failure) = setup::remember(config) {
+        tracing::warn!(%failure, "cannot record how this node was started");
+    }
+    Ok((store, registration))
 }
 
 fn assemble_store(

@@ -10,3 +10,4 @@ pub mod marker;
 pub mod recovery_method;
 pub mod replacement;
 pub mod request;
+pub mod setup;

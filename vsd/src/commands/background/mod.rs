@@ -9,6 +9,7 @@
 mod holder;
 mod launch;
 pub(crate) mod log_file;
+mod logout;
 pub(crate) mod start;
 pub(crate) mod status;
 pub(crate) mod stop;

@@ -32,13 +32,13 @@ use vsd_meta::{service::admission::is_refusal_of_removed, tls::node::TLS_FILE};
 use super::{
     holder::{Daemon, Holder, held_by_other},
     launch::{Launch, START_TIMEOUT, launch},
-    log_file,
+    log_file, logout,
     status::{NOT_READY_CAUSES, describe_running},
     summary::{describe, node_name},
     unit::Unit,
 };
 use crate::commands::{
-    config_flags::{ConfigFlags, host_port, install_hint_target},
+    config_flags::{ConfigFlags, host_port, install_hint_target, with_file_of_only_node},
     file_owner::{FileOwner, check_access},
     healthcheck::wait_until_ready,
     init::{create_node, rejoin_node},
@@ -60,6 +60,9 @@ pub(crate) struct StartArgs {
 /// Runs `vsd start`.
 pub(crate) fn main(args: &StartArgs) -> Result<Exit, Failure> {
     let mut sources = args.flags.sources();
+    if args.join.is_empty() {
+        sources = with_file_of_only_node(sources);
+    }
     let mut config = Config::load(&sources)?;
     let data_dir = config.node.data_dir.clone();
 
@@ -304,11 +307,14 @@ fn report_started(
         text +=
             "! the configuration sets other addresses, so the next start needs these flags again\n";
     } else if other_settings(sources).next().is_some() {
-        text += &complete_hint("! only addresses are remembered; next time run: vsd start\n");
+        text += &complete_hint(
+            "! only addresses and `--config` are remembered; next time run: vsd start\n",
+        );
     }
     if !is_serving(config) {
         text += &format!("! it is not serving yet: {NOT_READY_CAUSES}\n");
     }
+    text.extend(logout::warning());
     if !had_tls && data_dir.join(ADMIN_TOKEN_FILE).exists() {
         text += &first_login(config).map_err(|error| data_dir_error(data_dir, &error))?;
     }

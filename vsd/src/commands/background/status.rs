@@ -20,7 +20,7 @@ pub(super) const NOT_READY_CAUSES: &str =
 
 /// Runs `vsd status`. It exits with 0 only if the node is ready.
 pub(crate) fn main(args: &NodeArgs) -> Result<Exit, Failure> {
-    let config = args.config()?;
+    let config = args.config_of_started()?;
     let data_dir = &config.node.data_dir;
     let holder = Holder::of(data_dir);
 

@@ -1,4 +1,4 @@
-//! `vsd stop`: asks the daemon of a data directory to stop, and waits until it has.
+//! `vsd stop`: asks the daemon of a data directory to stop, and waits until its process has ended.
 
 use std::{
     thread,
@@ -25,7 +25,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Runs `vsd stop`.
 pub(crate) fn main(args: &NodeArgs) -> Result<Exit, Failure> {
-    let config = args.config()?;
+    let config = args.config_of_started()?;
     let data_dir = &config.node.data_dir;
     let holder = Holder::of(data_dir);
 
@@ -61,7 +61,7 @@ pub(crate) fn main(args: &NodeArgs) -> Result<Exit, Failure> {
     })?;
 
     let began = Instant::now();
-    while daemon.holds(data_dir) {
+    while !daemon.has_ended() {
         if began.elapsed() >= STOP_TIMEOUT {
             let waited = duration_in_words(STOP_TIMEOUT);
             return Err(Failure::new(

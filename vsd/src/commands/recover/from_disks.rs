@@ -30,7 +30,7 @@ use vsd_base::{
     system::{print, rfc3339, wall_ms},
 };
 use vsd_cluster::{
-    join::{data_dir, replacement::Replacement},
+    join::{data_dir, replacement::Replacement, setup},
     journal::{
         key_files::{self, KeyFiles},
         survey::DiskSurvey,
@@ -120,6 +120,7 @@ pub(super) fn run(args: &RecoverArgs, named: &[PathBuf], given: &Config) -> Resu
     }
 
     let saved_config = save_config(&survey, &config)?;
+    setup::remember(&config)?;
     let names_dirs =
         distinct_absolute(&config.chunk_dirs()).is_subset(&distinct_absolute(&given.chunk_dirs()));
     print_start_hint(saved_config.as_deref(), names_dirs, file_owner.is_some());

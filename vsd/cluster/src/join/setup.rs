@@ -1,0 +1,63 @@
+//! Records how a node stores its chunks, and refuses a start that has lost those settings.
+
+use std::path::absolute;
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::shell_quote_path,
+};
+use vsd_base::config::{Config, RememberedSetup};
+use vsd_store::storage::{
+    identity::IDENTITY,
+    key_file::{LOST_KEY_HINT, key_file},
+};
+
+/// Records the configuration file, the disks and the use of a key in the data directory.
+pub fn remember(config: &Config) -> Result<(), Failure> {
+    // A pipe or a descriptor, as from `--config <(…)`, is gone at the next start.
+    let file = config.file.as_ref().and_then(|file| absolute(file).ok());
+    let file = file.filter(|file| {
+        file.is_file() && !file.starts_with("/dev/fd") && !file.starts_with("/proc")
+    });
+
+    let is_all_plain =
+        config.chunk_dirs().iter().all(|dir| config.storage.plain_dirs.contains(dir));
+    let setup = RememberedSetup {
+        config: file,
+        chunk_dirs: config.storage.dirs.clone(),
+        encrypts: key_file(&config.storage).is_some() && !is_all_plain,
+    };
+    setup.write(&config.node.data_dir)
+}
+
+/// Fails if the node would make a default chunk directory in place of its disks, or write plaintext
+/// for want of its key. Its disks may not be mounted, and so cannot tell.
+pub(super) fn check_nothing_forgotten(config: &Config) -> Result<(), Failure> {
+    let data_dir = &config.node.data_dir;
+    let setup = RememberedSetup::read(data_dir)?;
+    let forget = format!("`rm {}`", shell_quote_path(&RememberedSetup::path(data_dir)));
+
+    let default_dir = data_dir.join("chunks");
+    let makes_default_dir = config.storage.dirs.is_empty() && !default_dir.join(IDENTITY).exists();
+    if makes_default_dir && !setup.chunk_dirs.is_empty() {
+        let dirs = Vec::from_iter(setup.chunk_dirs.iter().map(|dir| dir.display().to_string()));
+        return Err(Failure::new(ErrorCode::Config, "this node's disks are not in storage.dirs")
+            .because(format!("it last kept its chunks in {}; nothing was changed", dirs.join(", ")))
+            .because(format!("to give those up and use {}, run {forget}", default_dir.display()))
+            .hint(format!(
+                "pass the node's configuration file with --config, or set under [storage]: dirs = {}",
+                toml::Value::from(dirs)
+            )));
+    }
+
+    if setup.encrypts && key_file(&config.storage).is_none() {
+        return Err(Failure::new(
+            ErrorCode::Config,
+            "this node's encryption key is not configured",
+        )
+        .because("it last ran with a key, and would now store videos in plaintext")
+        .because(format!("if nothing is encrypted yet and that is intended, run {forget}"))
+        .hint(format!("set storage.key_file; {LOST_KEY_HINT}")));
+    }
+    Ok(())
+}
