@@ -186,7 +186,7 @@ fn one_node_says_plainly_what_it_stores_and_what_comes_back() {
     tools
         .vsctl(&["redundancy", "set", "Twin", "replicate:1"])
         .ok()
-        .says(&["replicate(3) is being changed to replicate(1)"]);
+        .says(&["replicate(3) will be changed to replicate(1)"]);
     let shown = tools.show("First");
     assert!(
         shown["scheme"] == "replicate(1)"

@@ -222,10 +222,7 @@ async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result
         }
 
         let info = if app.dry_run { planned } else { app.mutate(request, set).await? };
-        let mut done = change_message(
-            &info,
-            if info.note.is_empty() { "is being changed to" } else { "becomes" },
-        );
+        let mut done = change_message(&info, "will be changed to");
         if info.scheme != info.wanted {
             done += &format!("\n  progress: vsctl show {}", short_id(&info.video));
         }

@@ -59,6 +59,13 @@ fn given_up_bytes(node: &v1::NodeInfo) -> u64 {
     node.report.iter().flat_map(|report| report.given_up).map(|kept| kept.chunk_bytes).sum()
 }
 
+/// What the nodes hold beyond the videos. Unknown while uploads write chunks that no video has yet.
+fn surplus_bytes(status: &v1::StatusResponse) -> Option<u64> {
+    let needed = status.physical_bytes + sum(status, given_up_bytes);
+    let surplus = sum(status, |node| node.chunk_bytes).saturating_sub(needed);
+    (status.open_sessions == 0).then_some(surplus)
+}
+
 fn tier_bytes(status: &v1::StatusResponse) -> u64 {
     status.tiers.iter().flat_map(|tier| tier.stored).map(|stored| stored.bytes).sum()
 }
@@ -82,13 +89,9 @@ row! {
         disk_bytes: u64 = sum_of_storage(status, |node| node.disk_total_bytes),
         trash_bytes: u64 = space.trash_bytes,
         trash_until: Option<Timestamp> = timestamp(space.trash_until_ms),
-        /// Chunks of purged videos, and copies that have moved. Unknown while uploads write chunks
-        /// that no video has yet.
-        unneeded_bytes: Option<u64> = (status.open_sessions == 0)
-            .then(|| {
-                let needed = status.physical_bytes + sum(status, given_up_bytes);
-                sum(status, |node| node.chunk_bytes).saturating_sub(needed)
-            }),
+        /// Chunks of purged videos, and copies that have moved. Unknown while they cannot be told
+        /// from the chunks of uploads or from `extra_bytes`.
+        unneeded_bytes: Option<u64> = if space.is_unsettled { None } else { surplus_bytes(status) },
         reclaim_delay_ms: u64 = space.reclaim_delay_ms,
         /// About how much comes back when the originals that are still stored are derived.
         shrinkable_bytes: u64 = space.shrinkable_bytes,
@@ -103,6 +106,8 @@ row! {
         disk_survival: Option<String> = non_empty(&status.disk_survival),
         /// Chunks of histories that a recovery has given up. They stay until `vsctl disk release`.
         given_up_bytes: u64 = sum(status, given_up_bytes),
+        /// Chunks that no video lists, while a move or a job is unfinished, or a node cannot delete.
+        extra_bytes: u64 = if space.is_unsettled { surplus_bytes(status).unwrap_or(0) } else { 0 },
     }
 }
 
@@ -229,6 +234,12 @@ pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
         lines.push(format!(
             "given up  {} that a recovery has left out is kept until `vsctl disk release`",
             size("given_up_bytes")
+        ));
+    }
+    if number(row, "extra_bytes") > 0 {
+        lines.push(format!(
+            "extra     {} may stay until all nodes are healthy, and all moves and jobs have ended",
+            size("extra_bytes")
         ));
     }
     if number(row, "unneeded_bytes") > 0 {

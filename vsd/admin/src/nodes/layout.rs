@@ -15,7 +15,10 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_base::boxed;
-use vsd_core_cluster::layout::moves::{NodeTransfer, SpaceCheck};
+use vsd_core_cluster::{
+    layout::moves::{NodeForecast, NodeTransfer, SpaceCheck},
+    repair::room::room_beside_repair_bytes,
+};
 use vsd_core_state::meta::{
     View,
     table::{NodeRecord, Role, SettingName},
@@ -274,7 +277,25 @@ impl LayoutPlan {
             .unplaceable
             .iter()
             .map(|(obstacle, unplaceable)| obstacle.describe(unplaceable, self.layout.width()));
-        too_full.map(ToString::to_string).chain(obstacles).collect()
+        let crowded = forecast.iter().filter_map(|forecast| self.conversion_problem(forecast));
+        too_full.map(ToString::to_string).chain(crowded).chain(obstacles).collect()
+    }
+
+    /// Conversions stop at the headroom for repair, and the change of nodes would then never end.
+    fn conversion_problem(&self, forecast: &NodeForecast) -> Option<String> {
+        if self.forecast.converted.is_empty() || forecast.check_space() == SpaceCheck::TooFull {
+            return None;
+        }
+
+        let usage = forecast.usage?;
+        let growth_bytes = forecast.bytes_after().saturating_sub(usage.used_bytes);
+        (growth_bytes > room_beside_repair_bytes(usage)).then(|| {
+            format!(
+                "{} would be {} % full with replicas in place of erasure coding, and have no room left for repair",
+                forecast.node,
+                usage.after_writing(growth_bytes).used_percent()
+            )
+        })
     }
 
     /// Returns a warning for each node that is to receive data, and is down.

@@ -41,17 +41,26 @@ impl AdminService {
         }
 
         let replicas = view.setting(SettingName::RedundancyCopies)?;
-        let mut remaining = self.storing_nodes(&view)?;
+        let remaining = self.nodes_remaining_without(&view, leaving)?;
+        let loses_replica = (1..replicas).contains(&(remaining.len() as u64));
+        Ok(loses_replica.then(|| outlook(&remaining, replicas)))
+    }
+
+    /// The nodes that hold the replicas once `leaving` is empty.
+    pub(super) fn nodes_remaining_without(
+        &self,
+        view: &View<'_>,
+        leaving: NodeId,
+    ) -> Result<Vec<v1::NodeInfo>, Failure> {
+        let mut remaining = self.storing_nodes(view)?;
 
         // A node that has been down for long holds no replicas, since they were repaired elsewhere.
-        let layout = self.meta.layouts().current(&view)?;
+        let layout = self.meta.layouts().current(view)?;
         let is_placed = |node: &v1::NodeInfo| {
             layout.as_ref().is_some_and(|layout| layout.contains(NodeId(node.id)))
         };
         remaining.retain(|node| node.id != leaving.0 && (is_placed(node) || node.status().is_up()));
-
-        let loses_replica = (1..replicas).contains(&(remaining.len() as u64));
-        Ok(loses_replica.then(|| outlook(&remaining, replicas)))
+        Ok(remaining)
     }
 
     /// Returns the warning for removing a node, if fewer nodes then vote.

@@ -16,11 +16,12 @@ use vs_core::{
     unit::{duration_in_words, human_bytes},
 };
 use vs_wire::{WorkStatus, v1};
+use vsd_core_cluster::repair::waiting::is_waiting_list;
 use vsd_core_state::meta::{
     TableError, View,
     table::{
-        COMMAND_VERSION, DirRecord, DirState, Role, UpgradeRecord, UploadPhase, UploadRecord,
-        notes::OperatorNotes, sinks::SinkRecord,
+        COMMAND_VERSION, DirRecord, DirState, JobRecord, Role, UpgradeRecord, UploadPhase,
+        UploadRecord, notes::OperatorNotes, sinks::SinkRecord,
     },
 };
 
@@ -196,8 +197,15 @@ pub(crate) fn of_nodes(cluster: &v1::ClusterState, members: &[&v1::NodeInfo]) ->
             NodeState::Down => {
                 let how =
                     if node.heard_ms.is_none() { " (with --join after a recovery)" } else { "" };
-                let remedy =
-                    format!("start it{how}, or remove it with `vsctl node rm {id} --lost`");
+                let remove = format!("remove it with `vsctl node rm {id} --lost`");
+                let remedy = if node.has_role(Role::Storage) {
+                    format!(
+                        "start it{how}; if it is lost, first add its replacement with `vsctl node \
+                         add`, and then {remove}"
+                    )
+                } else {
+                    format!("start it{how}, or {remove}")
+                };
                 problems.push(Problem::failure(Subject::Nodes, what, remedy).about(id));
             }
             NodeState::Suspect => problems.push(
@@ -513,6 +521,13 @@ pub(crate) fn of_policy_without_tier() -> Problem {
     let what = "tier.auto is on, but no tier is configured";
     let remedy = "`vsctl tier add`, or `vsctl settings reset tier.auto`";
     Problem::warning(Subject::Tiers, what.to_owned(), remedy.to_owned())
+}
+
+/// Changes of scheme that cannot begin, with the reasons that the leader has found.
+pub(crate) fn of_waiting_changes(jobs: &[JobRecord]) -> Option<Problem> {
+    let job = jobs.iter().find(|job| is_waiting_list(job))?;
+    let remedy = "it begins by itself once there is room and all nodes are up; see `vsctl df`";
+    Some(Problem::warning(Subject::Copies, &job.description, remedy).about("waiting changes"))
 }
 
 /// Paused work and chunks with missing replicas, which only the leader knows of.

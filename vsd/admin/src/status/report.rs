@@ -3,7 +3,7 @@
 use std::{cmp::Reverse, collections::BTreeMap, time::Duration};
 
 use futures::future::try_join;
-use vs_core::{error::Failure, feature::Feature, limit::PAGE_ITEMS_MAX};
+use vs_core::{error::Failure, feature::Feature, limit::PAGE_ITEMS_MAX, state::NodeState};
 use vs_wire::v1::{self, ShrinkState, VideoStatus};
 use vsd_base::{boxed, rpc::to_wall_ms, system::wall_ms};
 use vsd_cluster::tier;
@@ -13,7 +13,7 @@ use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
         TableError, View,
-        table::{JobKind, JobState, Placed, Scope, SettingName, videos::folder_in},
+        table::{JobKind, JobState, Placed, Role, Scope, SettingName, videos::folder_in},
     },
 };
 use vsd_library::{
@@ -113,6 +113,7 @@ impl AdminService {
             status.videos_at_risk = repair.videos_at_risk;
         }
         if may_count_all {
+            problems.extend(problems::of_waiting_changes(&view.jobs(None, PAGE_ITEMS_MAX)?));
             let names = disk_copies::name_scattered(&status.nodes, &view, &visibility)?;
             problems.extend(disk_copies::problems(&status.nodes, &names));
             let survival = DiskSurvival::of(&status.nodes);
@@ -180,6 +181,7 @@ impl AdminService {
         let space =
             answer.space.insert(v1::LibrarySpace { reclaim_delay_ms, ..Default::default() });
         space.set_shrink_state(shrink_state(view)?);
+        space.is_unsettled = is_unsettled(view, &answer.nodes)?;
         let policy = self.library.policy_context(view)?;
         let mut issues = RedundancyIssues {
             is_lone_node: view.nodes(None, 2)?.len() == 1,
@@ -270,6 +272,25 @@ fn problems_for_admins(view: &View<'_>, catalog: &Catalog) -> Result<Vec<Problem
     problems.extend(problems::of_notifiers(&view.sinks()?));
     problems.extend(problems::of_missing_notifiers(&notes));
     Ok(problems)
+}
+
+/// Whether the nodes may hold chunks that no video lists, and that garbage collection does not
+/// delete yet: those that unfinished work has written, and any on a node that cannot delete now.
+fn is_unsettled(view: &View<'_>, nodes: &[v1::NodeInfo]) -> Result<bool, TableError> {
+    let current = view.current_epoch()?.unwrap_or_default();
+    let has_unmoved_videos =
+        view.epochs_in_use()?.iter().any(|(epoch, assets)| *epoch < current && *assets > 0);
+
+    let jobs = view.jobs(None, PAGE_ITEMS_MAX)?;
+    let is_writing = jobs.iter().any(|job| {
+        job.asset.is_some() && matches!(job.state, JobState::Running | JobState::Paused)
+    });
+
+    let cannot_delete = |node: &v1::NodeInfo| {
+        let has_faults = node.report.as_ref().is_some_and(|it| !it.storage_faults.is_empty());
+        node.has_role(Role::Storage) && (node.status() == NodeState::Down || has_faults)
+    };
+    Ok(has_unmoved_videos || is_writing || nodes.iter().any(cannot_delete))
 }
 
 /// Whether stored originals are being derived, or what that waits for.

@@ -110,7 +110,7 @@ impl Library {
         let context = self.describe_context(&view, caller)?;
         let (mut video, asset) = self.describe_fully(&view, &record, &context)?;
         if video.note.is_empty() && video.status() == VideoStatus::Ready {
-            let mut notes = vec![Self::scheme_change(&view, &asset, &context.policy)?];
+            let mut notes = vec![self.scheme_change(&view, &asset, &context.policy)?];
             notes.extend(unfinished_renditions(&asset));
             notes.retain(|note| !note.is_empty());
             video.note = notes.join("; ");

@@ -2,7 +2,7 @@
 
 use vs_core::{
     error::Failure,
-    id::{AssetId, TierId, VideoId},
+    id::{AssetId, NodeId, TierId, VideoId},
     layout::Scheme,
     limit::{PAGE_ITEMS_MAX, SLOT_NODES_MAX},
     state::NodeState,
@@ -14,8 +14,13 @@ use vsd_base::{
     call::Call,
     rpc::{check_limit, page_start, previous_response},
 };
-use vsd_core_cluster::repair::scheme_policy::{
-    self, DesiredScheme, ErasureDeferral, RedundancyPolicy, SchemeFacts, SchemeReason, Temperature,
+use vsd_core_cluster::repair::{
+    room::Footprint,
+    scheme_policy::{
+        self, DesiredScheme, ErasureDeferral, RedundancyPolicy, SchemeFacts, SchemeReason,
+        Temperature,
+    },
+    waiting::WaitReason,
 };
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
@@ -126,6 +131,8 @@ pub struct PolicyContext {
     room: usize,
     /// How many nodes of the layout are not down.
     up: usize,
+    /// A node of the layout that is down.
+    down_node: Option<NodeId>,
 }
 
 impl PolicyContext {
@@ -199,18 +206,44 @@ impl Library {
             .filter(|node| node.status() == NodeState::Down)
             .map(|node| node.id)
             .collect();
-        let up = layout
-            .iter()
-            .flat_map(|layout| &layout.nodes)
-            .filter(|node| !down.contains(&node.id.0))
-            .count();
+        let placed_on = layout.iter().flat_map(|layout| &layout.nodes).map(|node| node.id);
+        let (down, up): (Vec<_>, Vec<_>) = placed_on.partition(|node| down.contains(&node.0));
 
         Ok(PolicyContext {
             policy: RedundancyPolicy::from_settings(*view)?,
             now: view.cluster_time()?,
             room: layout.map_or(0, |layout| layout.width()),
-            up,
+            up: up.len(),
+            down_node: down.first().copied(),
         })
+    }
+
+    /// Why the leader cannot begin to give an asset its desired scheme, as far as this node can tell.
+    fn wait_reason(
+        &self,
+        view: &View<'_>,
+        asset: &AssetRecord,
+        desired: &DesiredScheme,
+        context: &PolicyContext,
+    ) -> Result<Option<WaitReason>, Failure> {
+        if desired.is_met_by(asset) || asset.pending.is_some() {
+            return Ok(None);
+        }
+        if let Some(node) = context.down_node {
+            return Ok(Some(WaitReason::NodeDown(node)));
+        }
+        if desired.tier.is_some() {
+            return Ok(None);
+        }
+        if asset.has_misplaced_replicas() {
+            return Ok(Some(WaitReason::MissingReplicas));
+        }
+
+        let layouts = self.meta.layouts();
+        let placed = layouts.get(view, asset.placement_epoch)?;
+        let Some((placed, target)) = placed.zip(layouts.current(view)?) else { return Ok(None) };
+        let footprint = Footprint::of(view, asset, &placed, desired.scheme, &target);
+        Ok(footprint.check(&self.meta.cluster_view().disk_usage()).err().map(WaitReason::NoRoom))
     }
 
     /// Why an asset cannot have its desired scheme yet; empty when it can.
@@ -228,6 +261,7 @@ impl Library {
 
     /// How far the change to the desired scheme is; empty if the asset has it.
     pub(crate) fn scheme_change(
+        &self,
         view: &View<'_>,
         asset: &AssetRecord,
         context: &PolicyContext,
@@ -236,7 +270,11 @@ impl Library {
         if desired.is_met_by(asset) {
             return Ok(String::new());
         }
+        let wait_reason = self.wait_reason(view, asset, &desired, context)?;
         let desired = scheme_policy::scheme_label(view, desired.scheme, desired.tier)?;
+        if let Some(reason) = wait_reason {
+            return Ok(format!("waiting to be changed to {desired}: {reason}"));
+        }
 
         let jobs = view.jobs(None, PAGE_ITEMS_MAX)?;
         let migration = jobs.iter().find(|job| {
@@ -275,6 +313,13 @@ impl Library {
             estimated_bytes(asset, desired.scheme, context.room)
         };
 
+        let mut note = deferral_text(&desired, asset, context);
+        if note.is_empty()
+            && let Some(reason) = self.wait_reason(view, asset, &desired, context)?
+        {
+            note = format!("waiting, because {reason}");
+        }
+
         Ok(v1::RedundancyInfo {
             video: video.id.to_string(),
             title: video.naming().title,
@@ -282,7 +327,7 @@ impl Library {
             wanted: Some(describe_scheme(view, desired.scheme, desired.tier)?),
             chosen: format_redundancy(asset.redundancy),
             why: desired.reason.to_string(),
-            note: deferral_text(&desired, asset, context),
+            note,
             views,
             age_ms: context.now.0.saturating_sub(asset.created_at.0),
             logical_bytes: asset.track_bytes(),

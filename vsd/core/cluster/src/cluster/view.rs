@@ -43,6 +43,13 @@ impl ClusterView {
         self.nodes.binary_search_by_key(&node, |known| known.id).ok().map(|at| &self.nodes[at])
     }
 
+    /// The disk space of the nodes that have reported it.
+    #[must_use]
+    pub fn disk_usage(&self) -> BTreeMap<NodeId, DiskUsage> {
+        let reported = self.nodes.iter().filter(|node| node.disk_total_bytes > 0);
+        reported.map(|node| (node.id, node.disk_usage())).collect()
+    }
+
     /// The state of a node as a write target: up, full, suspect or down. An unlisted node counts as
     /// up.
     #[must_use]
@@ -85,10 +92,15 @@ impl ClusterNode {
     /// How full the disks are; 0 when their size is unknown.
     #[must_use]
     pub fn used_percent(&self) -> u64 {
-        let percent = (u128::from(self.disk_used_bytes) * 100)
-            .checked_div(self.disk_total_bytes.into())
-            .unwrap_or(0);
-        u64::try_from(percent).unwrap_or(u64::MAX)
+        self.disk_usage().used_percent()
+    }
+
+    fn disk_usage(&self) -> DiskUsage {
+        DiskUsage {
+            used_bytes: self.disk_used_bytes,
+            total_bytes: self.disk_total_bytes,
+            reported_available_bytes: self.disk_available_bytes,
+        }
     }
 }
 
@@ -114,6 +126,23 @@ impl DiskUsage {
             reported_available_bytes: Some(0),
             ..self
         }
+    }
+
+    /// The usage after so many more bytes were written.
+    #[must_use]
+    pub fn after_writing(self, bytes: u64) -> Self {
+        Self {
+            used_bytes: self.used_bytes.saturating_add(bytes),
+            reported_available_bytes: Some(self.available_bytes().saturating_sub(bytes)),
+            ..self
+        }
+    }
+
+    /// How full the disks are; 0 when their size is unknown.
+    #[must_use]
+    pub fn used_percent(self) -> u64 {
+        let percent = (u128::from(self.used_bytes) * 100).checked_div(self.total_bytes.into());
+        u64::try_from(percent.unwrap_or(0)).unwrap_or(u64::MAX)
     }
 
     fn usual_limit_bytes(self) -> u64 {

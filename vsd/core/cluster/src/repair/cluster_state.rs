@@ -332,13 +332,6 @@ impl PassContext {
         self.nodes.get(&node).is_some_and(|node| node.is_full)
     }
 
-    /// Whether a node that takes its share of the data has no space.
-    pub(crate) fn has_full_node(&self) -> bool {
-        self.nodes
-            .values()
-            .any(|node| node.is_full && !node.is_draining && node.state != NodeState::Out)
-    }
-
     /// Whether a node that this layout places chunks on is not up.
     pub(crate) fn has_unavailable_node(&self, layout: &Layout) -> bool {
         let is_away = |node: &LayoutNode| !self.node_state(node.id).is_up();

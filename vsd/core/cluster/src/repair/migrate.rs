@@ -10,13 +10,13 @@
 //!   most for `drop.delay` and not while something waits for it: an asset with a pending version
 //!   cannot move.
 //! - A migration has one job, which the next leader continues under the same id.
-//! - A migration starts only when all nodes that it writes to are up.
+//! - A migration starts only when all nodes that it writes to are up, and have [room](super::room).
 //! - Migrations wait for repairs.
 
 #[cfg(test)]
 mod tests;
 
-use std::{fmt, sync::atomic::Ordering::Relaxed, time::Duration};
+use std::{collections::BTreeSet, fmt, sync::atomic::Ordering::Relaxed, time::Duration};
 
 use bytes::Bytes;
 use futures::{FutureExt, StreamExt, future::join_all, stream::FuturesUnordered};
@@ -83,6 +83,8 @@ pub(super) struct Migration<'a, S> {
     reported_at: Duration,
     /// What is written now frees far more than it takes, so a full node may store it.
     pub(super) frees_space: bool,
+    /// The nodes that hold less of the new version than of the old one, and so may be full.
+    pub(super) relieved_nodes: BTreeSet<NodeId>,
 }
 
 /// What the new version is for.
@@ -188,6 +190,7 @@ impl<S: NodeHost> Repairer<S> {
             job,
             reported_at: self.host.now(),
             frees_space: false,
+            relieved_nodes: BTreeSet::new(),
         }))
     }
 }
@@ -523,11 +526,11 @@ impl<S: NodeHost> Migration<'_, S> {
         let (placed, members) = encoded.ok_or_else(encoding_failed)?;
 
         let places = self.layout.nodes_for(&placed.key, placed.width);
-        let terms = PutOptions {
-            frees_space: self.frees_space,
-            ..PutOptions::at_index(self.context.log_index)
-        };
         let write = |(place, node): (usize, NodeId)| {
+            let terms = PutOptions {
+                frees_space: self.frees_space || self.relieved_nodes.contains(&node),
+                ..PutOptions::at_index(self.context.log_index)
+            };
             let member = placed.member_at(place);
             self.write_member(node, placed.members[member], members[member].clone(), terms).boxed()
         };

@@ -12,7 +12,7 @@ use vsd_core_state::meta::{
 use super::{
     executor::Repairer,
     migrate::{Goal, MigrationError, because, migration_job},
-    migration_queue::{MigrationHistory, NextMigration},
+    migration_queue::{AdmittedMigration, MigrationHistory, NextMigration},
     scheme_policy::scheme_label,
     shrink_queue::ShrinkHistory,
 };
@@ -60,7 +60,7 @@ impl<S: NodeHost> Repairer<S> {
         };
 
         let started_at = self.host.now();
-        let (asset, desired, job) = match self.next_to_migrate(&context, &state, memory).await? {
+        let admitted = match self.next_to_migrate(&context, &state, memory).await? {
             NextMigration::Idle => {
                 memory.failed.retain(|_, at| self.since(*at) < timing.migration_retry);
                 self.forget_ended_versions(&state, memory);
@@ -74,9 +74,10 @@ impl<S: NodeHost> Repairer<S> {
                 return Ok(if has_shrunk { Duration::ZERO } else { pause });
             }
             NextMigration::Rescan => return Ok(Duration::ZERO),
-            NextMigration::Migrate(asset, desired, job) => (*asset, desired, job),
+            NextMigration::Migrate(admitted) => admitted,
         };
 
+        let AdmittedMigration { asset, desired, footprint, job } = *admitted;
         let asset_id = asset.id;
         let title = state.view().videos_of(asset_id, 1)?.pop().map(|video| video.title);
         let from = scheme_label(&state.view(), asset.scheme, asset.tier())?;
@@ -92,12 +93,17 @@ impl<S: NodeHost> Repairer<S> {
 
         let goal = desired.tier.map_or(Goal::Scheme(desired.scheme), Goal::Tier);
         let ended = match self.begin_migration(&context, asset, goal, new_job).await {
-            Ok(Some(mut migration)) => migration.run().boxed().await,
+            Ok(Some(mut migration)) => {
+                migration.relieved_nodes = footprint.relieved_nodes();
+                let ended = migration.run().boxed().await;
+                memory.unreported.record(self.host.now(), footprint);
+                ended
+            }
             Ok(None) => return Ok(timing.migration_scan),
             Err(MigrationError::Failed(refused)) => {
                 if let Some(job) = job {
                     let description = because(&job.description, &refused);
-                    let job = JobRecord { state: JobState::Failed, description, ..*job };
+                    let job = JobRecord { state: JobState::Failed, description, ..job };
                     self.host.propose(Command::JobPut { job, term: context.term }).await?;
                 }
                 Err(refused.into())

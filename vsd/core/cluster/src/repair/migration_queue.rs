@@ -12,8 +12,8 @@ use std::{
 };
 
 use vs_core::{
-    id::{AssetId, Version},
-    layout::Layout,
+    id::{AssetId, NodeId, Version},
+    layout::{Layout, Scheme},
     limit::PAGE_ITEMS_MAX,
 };
 use vsd_core_state::meta::{
@@ -28,11 +28,14 @@ use super::{
     adoption::AdoptionHistory,
     cluster_state::{LayoutHistory, PassContext, first_down_node},
     executor::Repairer,
+    room::{Footprint, UnreportedWrites},
     scheme_policy::{DesiredScheme, RedundancyPolicy, desired_scheme, total_views},
+    waiting::{WaitReason, Waits},
 };
 use crate::cluster::{
     io::{MetaState, NodeHost, Unavailable},
     scan::{ChangeCursor, ScanPacer},
+    view::DiskUsage,
 };
 
 /// The result of a scan.
@@ -41,8 +44,24 @@ pub(super) enum NextMigration {
     Idle,
     /// A pending version was aborted: scan again.
     Rescan,
-    /// The asset, with its open job if it has one.
-    Migrate(Box<AssetRecord>, DesiredScheme, Option<Box<JobRecord>>),
+    Migrate(Box<AdmittedMigration>),
+}
+
+/// A migration that may begin now.
+pub(super) struct AdmittedMigration {
+    pub(super) asset: AssetRecord,
+    pub(super) desired: DesiredScheme,
+    pub(super) footprint: Footprint,
+    /// The asset's open job, if it has one.
+    pub(super) job: Option<JobRecord>,
+}
+
+/// Whether a change of scheme may begin.
+enum Admission {
+    Granted(Footprint),
+    Waits(WaitReason),
+    /// It waits for something that is shown elsewhere: a job, a tier, or more nodes.
+    Deferred,
 }
 
 /// What is remembered between scans.
@@ -53,6 +72,7 @@ pub(super) struct MigrationHistory {
     /// Pending versions of other leaders that were left alone, and since when.
     pub(super) pending_since: BTreeMap<(AssetId, Version), ClusterTime>,
     pub(super) adoption: AdoptionHistory,
+    pub(super) unreported: UnreportedWrites,
     queue: AssetQueue,
 }
 
@@ -66,6 +86,8 @@ struct AssetQueue {
     due: BTreeSet<AssetId>,
     /// The assets whose migration cannot begin now. Every scan checks them again.
     waiting: BTreeSet<AssetId>,
+    /// Why they wait, as far as the current scan has found.
+    reasons: Waits,
     /// The assets to check again at a given time.
     timers: BTreeSet<(ClusterTime, AssetId)>,
 }
@@ -124,10 +146,11 @@ pub(super) struct MigrationInputs<'a> {
     drop_delay_ms: u64,
     open: Vec<JobRecord>,
     tiers: Vec<TierRecord>,
+    usage: BTreeMap<NodeId, DiskUsage>,
     /// No migration may start now.
     is_held: bool,
-    /// None may start that writes to the nodes.
-    is_blocked: bool,
+    /// A node of the current layout that is down, and so holds all migrations.
+    down_node: Option<NodeId>,
 }
 
 impl MigrationInputs<'_> {
@@ -142,20 +165,47 @@ impl MigrationInputs<'_> {
         Ok(Some(desired).filter(|desired| !desired.is_met_by(asset)))
     }
 
-    /// A move to a tier writes nothing to the nodes, and is the way out for those that are full.
-    fn may_start(&self, asset: &AssetRecord, desired: &DesiredScheme) -> bool {
-        let has_room =
-            !desired.scheme.is_erasure_coded() || self.layout_width() >= desired.scheme.width();
+    fn admit(&self, asset: &AssetRecord, desired: &DesiredScheme) -> Admission {
+        if self.is_held {
+            let reason = self.down_node.map(WaitReason::NodeDown);
+            return reason.map_or(Admission::Deferred, Admission::Waits);
+        }
+
         let record = |id| self.tiers.iter().find(|tier| tier.id == id);
-        let has_target = match desired.tier {
-            Some(target) => record(target).is_some_and(TierRecord::is_writable),
-            None => !self.is_blocked && !asset.has_misplaced_replicas() && has_room,
-        };
-        has_target && asset.tier().and_then(record).is_none_or(TierRecord::is_readable)
+        if !asset.tier().and_then(record).is_none_or(TierRecord::is_readable) {
+            return Admission::Deferred;
+        }
+
+        // A move to a tier writes nothing to the nodes, and is a way out for those that are full.
+        match desired.tier.map(record) {
+            Some(Some(tier)) if tier.is_writable() => Admission::Granted(Footprint::default()),
+            Some(_) => Admission::Deferred,
+            None => self.admit_to_nodes(asset, desired.scheme),
+        }
     }
 
-    fn job_of(&self, asset: AssetId) -> Option<Box<JobRecord>> {
-        self.open.iter().find(|job| job.asset == Some(asset)).cloned().map(Box::new)
+    fn admit_to_nodes(&self, asset: &AssetRecord, scheme: Scheme) -> Admission {
+        if scheme.is_erasure_coded() && self.layout_width() < scheme.width() {
+            return Admission::Deferred;
+        }
+        if asset.has_misplaced_replicas() {
+            return Admission::Waits(WaitReason::MissingReplicas);
+        }
+
+        let epochs = self.context.layouts_since(asset.placement_epoch);
+        let placed = epochs.as_ref().and_then(|epochs| epochs.layouts().first());
+        let Some((placed, target)) = placed.zip(self.context.current_layout()) else {
+            return Admission::Deferred;
+        };
+        let footprint = Footprint::of(&self.view, asset, placed, scheme, target);
+        match footprint.check(&self.usage) {
+            Ok(()) => Admission::Granted(footprint),
+            Err(no_room) => Admission::Waits(WaitReason::NoRoom(no_room)),
+        }
+    }
+
+    fn job_of(&self, asset: AssetId) -> Option<JobRecord> {
+        self.open.iter().find(|job| job.asset == Some(asset)).cloned()
     }
 }
 
@@ -181,7 +231,8 @@ impl<S: NodeHost> Repairer<S> {
         }
         let is_paused = open.iter().any(|job| job.state == JobState::Paused);
         let is_held = is_paused || is_away || self.has_urgent_repairs.load(Relaxed);
-        let is_blocked = is_held || context.has_full_node();
+        let placed_on = context.current_layout().into_iter().flat_map(|layout| &layout.nodes);
+        let down_node = first_down_node(&self.host, placed_on.map(|node| node.id));
         let inputs = MigrationInputs {
             context,
             view,
@@ -190,43 +241,67 @@ impl<S: NodeHost> Repairer<S> {
             drop_delay_ms: view.setting(SettingName::DropDelay)?,
             open,
             tiers: view.tiers()?,
-            is_blocked,
+            usage: memory.unreported.add_to(self.host.cluster_view().disk_usage(), self.host.now()),
             is_held,
+            down_node,
         };
 
+        let next = self.scan(&inputs, state, memory).await?;
+        match next {
+            NextMigration::Rescan => {}
+            // What the last scan has found is outdated once there is room again.
+            NextMigration::Migrate(_) => {
+                self.publish_waits(&inputs.open, &Waits::new(), context.term).await?;
+            }
+            NextMigration::Idle => {
+                let waits = std::mem::take(&mut memory.queue.reasons);
+                // A short hold hides the reasons, which must not end their job or its pause.
+                if !is_paused && (!is_held || down_node.is_some()) {
+                    self.publish_waits(&inputs.open, &waits, context.term).await?;
+                }
+                if !is_held {
+                    self.close_idle_jobs(&inputs, &memory.failed).await?;
+                }
+            }
+        }
+        Ok(next)
+    }
+
+    /// Goes through the assets with an open job, and then through those that are due.
+    async fn scan(
+        &self,
+        inputs: &MigrationInputs<'_>,
+        state: &S::State,
+        memory: &mut MigrationHistory,
+    ) -> Result<NextMigration, Unavailable> {
         for id in inputs.open.iter().filter_map(|job| job.asset) {
             let is_due = memory
                 .failed
                 .get(&id)
                 .is_none_or(|at| self.since(*at) >= self.host.timing().migration_retry);
-            if let Some(asset) = view.asset(id)?
-                && let Some(next) =
-                    self.consider(&inputs, &asset, is_due, &mut memory.pending_since).await?
+            if let Some(asset) = inputs.view.asset(id)?
+                && let Some(next) = self.consider(inputs, &asset, is_due, memory).await?
             {
                 return Ok(next);
             }
         }
 
         // An asset stays in the queue while it migrates, so the scan resumes with it.
-        let MigrationHistory { queue, failed, pending_since, .. } = memory;
-        queue.refill(&self.host, state, &inputs).await?;
+        memory.queue.refill(&self.host, state, inputs).await?;
         let mut pacer = ScanPacer::default();
-        while let Some(&id) = queue.due.first() {
-            if let Some(asset) = view.asset(id)? {
-                let is_due = !failed.contains_key(&id);
-                if let Some(next) = self.consider(&inputs, &asset, is_due, pending_since).await? {
+        while let Some(&id) = memory.queue.due.first() {
+            if let Some(asset) = inputs.view.asset(id)? {
+                let is_due = !memory.failed.contains_key(&id);
+                if let Some(next) = self.consider(inputs, &asset, is_due, memory).await? {
                     return Ok(next);
                 }
-                queue.postpone(&asset, &inputs)?;
+                memory.queue.postpone(&asset, inputs)?;
             }
-            queue.due.remove(&id);
+            memory.queue.due.remove(&id);
             pacer.count_asset(&self.host).await;
         }
 
-        queue.due = std::mem::take(&mut queue.waiting);
-        if !is_blocked {
-            self.close_idle_jobs(&inputs, failed).await?;
-        }
+        memory.queue.due = std::mem::take(&mut memory.queue.waiting);
         Ok(NextMigration::Idle)
     }
 
@@ -236,11 +311,12 @@ impl<S: NodeHost> Repairer<S> {
         inputs: &MigrationInputs<'_>,
         asset: &AssetRecord,
         is_due: bool,
-        pending_since: &mut BTreeMap<(AssetId, Version), ClusterTime>,
+        memory: &mut MigrationHistory,
     ) -> Result<Option<NextMigration>, Unavailable> {
+        memory.queue.reasons.remove(&asset.id);
         if let Some(pending) = asset.pending {
             let version = pending.version;
-            let since = *pending_since.entry((asset.id, version)).or_insert(inputs.now);
+            let since = *memory.pending_since.entry((asset.id, version)).or_insert(inputs.now);
             let stays = match pending.lease {
                 Some(lease) => inputs.now <= lease.until,
                 None => {
@@ -258,17 +334,21 @@ impl<S: NodeHost> Repairer<S> {
             return Ok(aborted.is_ok().then_some(NextMigration::Rescan));
         }
 
-        if !is_healthy(asset) || !is_due || inputs.is_held {
+        if !is_healthy(asset) || !is_due {
             return Ok(None);
         }
+        let Some(desired) = inputs.desired_scheme(asset)? else { return Ok(None) };
 
-        let desired =
-            inputs.desired_scheme(asset)?.filter(|desired| inputs.may_start(asset, desired));
-        if desired.is_some() && inputs.view.is_being_encoded(asset.id)? {
-            return Ok(None);
+        match inputs.admit(asset, &desired) {
+            Admission::Granted(footprint) if !inputs.view.is_being_encoded(asset.id)? => {
+                let job = inputs.job_of(asset.id);
+                let admitted = AdmittedMigration { asset: asset.clone(), desired, footprint, job };
+                return Ok(Some(NextMigration::Migrate(Box::new(admitted))));
+            }
+            Admission::Waits(reason) => drop(memory.queue.reasons.insert(asset.id, reason)),
+            Admission::Granted(_) | Admission::Deferred => {}
         }
-        let job = inputs.job_of(asset.id);
-        Ok(desired.map(|desired| NextMigration::Migrate(Box::new(asset.clone()), desired, job)))
+        Ok(None)
     }
 
     /// Whether a pending version may stay until it can go on: it has the desired scheme and the
@@ -289,18 +369,18 @@ impl<S: NodeHost> Repairer<S> {
         let is_urgent = self.has_urgent_repairs.load(Relaxed)
             && first_down_node(&self.host, placement.map(|node| node.id)).is_some();
         // Objects are never used again, so nothing is gained by keeping those of a move to a tier.
-        Ok(pending.tier.is_none() && inputs.is_blocked && is_desired && is_current && !is_urgent)
+        Ok(pending.tier.is_none() && inputs.is_held && is_desired && is_current && !is_urgent)
     }
 
-    /// Ends the jobs of assets that need no migration.
+    /// Ends the jobs of assets whose migration is not needed, or cannot begin.
     async fn close_idle_jobs(
         &self,
         inputs: &MigrationInputs<'_>,
         failed: &BTreeMap<AssetId, Duration>,
     ) -> Result<(), Unavailable> {
-        let is_idle = |job: &&JobRecord| job.asset.is_none_or(|asset| !failed.contains_key(&asset));
-        for job in inputs.open.iter().filter(is_idle) {
-            let asset = job.asset.map_or(Ok(None), |asset| inputs.view.asset(asset))?;
+        for job in &inputs.open {
+            let Some(id) = job.asset.filter(|id| !failed.contains_key(id)) else { continue };
+            let asset = inputs.view.asset(id)?;
             if asset.as_ref().is_some_and(|asset| asset.track_lease().is_some()) {
                 continue;
             }
@@ -313,6 +393,8 @@ impl<S: NodeHost> Repairer<S> {
                 (JobState::Failed, "the video is damaged, so its redundancy was not changed")
             } else if waits_for_tier {
                 (JobState::Failed, "the move will restart when the tier is available")
+            } else if desired.is_some() {
+                (JobState::Failed, "the change cannot go on now, and will restart by itself")
             } else {
                 (JobState::Done, "no scheme change is needed now")
             };

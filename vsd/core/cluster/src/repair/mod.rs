@@ -25,6 +25,7 @@ mod migration_queue;
 pub mod open_uploads;
 pub mod plan;
 pub mod priority;
+pub mod room;
 pub mod scheme_policy;
 mod shrink;
 mod shrink_queue;
@@ -40,6 +41,7 @@ pub(crate) mod term_state;
 mod tiering;
 mod totals;
 pub mod verify;
+pub mod waiting;
 mod work_list;
 
 pub use cluster_state::{ChunkReport, DiskReport, MisplacedReplicas, disk_reports_in};

@@ -9,8 +9,8 @@
 //! - An asset becomes erasure coded only when there is a node for each member of a stripe. When
 //!   nodes leave, it gets replicas again, unless somebody has chosen erasure coding for it: replicas
 //!   need up to twice the space.
-//! - While an outage leaves fewer than three nodes, stripes stay as they are. Replicas could fill the
-//!   remaining disks, and then there would be no room to convert them back.
+//! - While an outage leaves fewer than three nodes, stripes stay as they are. The node may return.
+//! - This only says what is desired. A change begins once the nodes have [room](super::room) for it.
 
 use std::fmt;
 

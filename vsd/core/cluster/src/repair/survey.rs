@@ -414,11 +414,13 @@ impl Survey {
         let group = placement.group;
 
         // A stripe is not whole in a layout that has too few nodes for it, although no location is
-        // empty.
+        // empty. Writing its other members is a repair, and so comes before all moves.
         let is_cut_short = subject.asset.scheme.is_erasure_coded()
             && placement.placed_layout.width() < group.width;
+        if is_cut_short {
+            plan.health = plan.health.min(GroupHealth::Degraded);
+        }
         let counted = match plan.health {
-            GroupHealth::Healthy if is_cut_short => &mut seen.totals.degraded,
             GroupHealth::Healthy => &mut seen.totals.healthy,
             GroupHealth::Degraded => &mut seen.totals.degraded,
             GroupHealth::Missing => &mut seen.totals.missing,

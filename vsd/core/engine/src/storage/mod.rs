@@ -54,6 +54,8 @@ pub use inspect::{
     RecordVersion, SuperblockContents, find_records, newest_versions, open_by_number,
     open_superblock, superblock_numbers,
 };
-pub use op::{Move, Put, ReadOnlyReason, WriteError, WriteHints, WriteOp, WriteOutcome};
+pub use op::{
+    LAST_FULL_PERCENT, Move, Put, ReadOnlyReason, WriteError, WriteHints, WriteOp, WriteOutcome,
+};
 pub use reader::{ChunkReadError, EngineReader, Location, Stats};
 pub use recovery::{OpenError, RecoveryFinding, RecoveryReport};

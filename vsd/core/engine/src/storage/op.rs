@@ -72,7 +72,7 @@ impl WriteOp {
 pub struct Put {
     pub asset: AssetId,
     pub chunk: VerifiedChunk,
-    /// The chunk holds recipes, which replace far more than they take. So it is stored beyond the
+    /// The chunk replaces more than it takes, as recipes and parity do. So it is stored beyond the
     /// configured limit, until the disk is 99 % full.
     pub frees_space: bool,
     pub hints: WriteHints,
@@ -88,7 +88,7 @@ pub struct WriteHints {
 }
 
 /// How full a disk may be before it refuses even chunks that free space, in percent.
-pub(crate) const LAST_FULL_PERCENT: u8 = 99;
+pub const LAST_FULL_PERCENT: u8 = 99;
 
 impl Put {
     /// The request for an ordinary chunk.
