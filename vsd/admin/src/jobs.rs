@@ -13,6 +13,7 @@ use vsd_base::{
     rpc::{check_limit, page_start, previous_response},
 };
 use vsd_cluster::repair::blockers::{describe_blockers, uploads_keeping_node};
+use vsd_core_cluster::repair::waiting::is_waiting_list;
 use vsd_core_media::encode::blockers::{DISK_PERCENT_MAX, node_short_of_space};
 use vsd_core_state::{
     access::{caller::Caller, routes::Need},
@@ -23,7 +24,7 @@ use vsd_core_state::{
 };
 use vsd_library::videos::find::may_read_asset;
 
-use crate::service::AdminService;
+use crate::{nodes::single_copy::single_copy_not_accepted, service::AdminService};
 
 impl AdminService {
     /// A page of the jobs, without their logs.
@@ -134,6 +135,10 @@ impl AdminService {
         };
 
         let previous = previous_response(&self.meta.read().await?.view(), call)?;
+        if previous.is_none() {
+            self.check_control(job, action).await?;
+        }
+
         let control = Command::JobControl { job, action };
         let answer = match previous {
             Some(response) => response,
@@ -150,6 +155,28 @@ impl AdminService {
         let state = self.meta.read().await?;
         let record = with_drain_progress(&state.view(), find(&state.view(), shown)?)?;
         Ok(job_to_wire(&record, &Rates::default()))
+    }
+
+    /// Refuses actions that the log would take, but that do not do what they seem to.
+    async fn check_control(&self, id: JobId, action: JobAction) -> Result<(), Failure> {
+        let Some(job) = self.meta.local().view().job(id)? else { return Ok(()) };
+
+        if action == JobAction::Cancel && is_waiting_list(&job) {
+            return Err(Failure::new(ErrorCode::Conflict, format!("{id} cannot be cancelled"))
+                .because("it only lists the changes of redundancy that wait")
+                .hint("see which videos wait with `vsctl redundancy show`"));
+        }
+
+        // A retry starts the drain or the removal again, and has no way to confirm that.
+        let restarts_drain =
+            action == JobAction::Retry && job.is_node_job() && job.state == JobState::Cancelled;
+        if restarts_drain
+            && let Some(node) = job.node
+            && self.leaves_single_copy(node).await?
+        {
+            return Err(single_copy_not_accepted(node));
+        }
+        Ok(())
     }
 
     /// The progress of the leader's work. Nobody is asked unless one of the jobs runs.

@@ -8029,6 +8029,9 @@ pub struct LibrarySpace {
     /// What that waits for.
     #[prost(enumeration = "ShrinkState", tag = "7")]
     pub shrink_state: i32,
+    /// Chunks beyond `physical_bytes` may stay: a move or a job is unfinished, or a node is down or has a disk fault.
+    #[prost(bool, tag = "8")]
+    pub is_unsettled: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListNodesRequest {
@@ -8077,6 +8080,9 @@ pub struct RemoveNodeRequest {
     /// With `lost`: also if videos cannot be read without the node.
     #[prost(bool, tag = "4")]
     pub accept_loss: bool,
+    /// Without `lost`: also if videos are then on a single node.
+    #[prost(bool, tag = "5")]
+    pub accept_single_copy: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RemoveNodeResponse {
@@ -8095,6 +8101,9 @@ pub struct RemoveNodeResponse {
     /// What else ends with the node: uploads that only its spool has, and links that name its address.
     #[prost(string, repeated, tag = "6")]
     pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Videos end up on a single node, which needs `accept_single_copy` unless this is a dry run.
+    #[prost(bool, tag = "7")]
+    pub leaves_single_copy: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DrainNodeRequest {
@@ -8106,6 +8115,9 @@ pub struct DrainNodeRequest {
     /// Return the result without changing anything.
     #[prost(bool, tag = "3")]
     pub dry_run: bool,
+    /// Drain it also if videos are then on a single node.
+    #[prost(bool, tag = "4")]
+    pub accept_single_copy: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DrainNodeResponse {
@@ -8120,6 +8132,9 @@ pub struct DrainNodeResponse {
     /// What the videos lose with the node, and which of them are converted first.
     #[prost(string, repeated, tag = "4")]
     pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// As in RemoveNodeResponse.
+    #[prost(bool, tag = "5")]
+    pub leaves_single_copy: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TransferLeadershipRequest {

@@ -131,40 +131,32 @@ pub(crate) async fn drain(args: &DrainArgs, app: &App) -> anyhow::Result<Exit> {
 
     let plan = RebalancePlan::for_node(node, NodeWish::Draining, app).await?;
     plan.announce(app)?;
-    let preview = v1::DrainNodeRequest { node: node.0, undrain: false, dry_run: true };
-    let warnings = match app.query_long_running(preview, rpc!(admin.drain_node)).await {
+    let request = v1::DrainNodeRequest { node: node.0, dry_run: true, ..Default::default() };
+    let expected = match app.query_long_running(request, rpc!(admin.drain_node)).await {
         // The leader plans again, and a disk may have filled since. The plan that was printed decides.
         Err(failure)
             if app.dry_run
                 && failure.code == ErrorCode::NoSpace
                 && plan.check_capacity().is_ok() =>
         {
-            Vec::new()
+            v1::DrainNodeResponse::default()
         }
-        answer => answer?.warnings,
+        answer => answer?,
     };
 
-    print_warnings(&warnings);
+    print_warnings(&expected.warnings);
     if app.dry_run {
         return Ok(Exit::Ok);
     }
-    if !warnings.is_empty() {
+    if !expected.warnings.is_empty() || expected.leaves_single_copy {
         app.ui.confirm(&format!("drain {node}?")).await?;
     }
 
-    let answer = ask_to_drain(node, false, app).await?;
+    let accept_single_copy = expected.leaves_single_copy;
+    let request = v1::DrainNodeRequest { dry_run: false, accept_single_copy, ..request };
+    let answer = app.mutate(request, rpc!(admin.drain_node)).await?;
     let info = answer.node.unwrap_or_default();
     wait_and_report(&info, answer.job, "drained", !args.wait.waits(), app).await
-}
-
-/// In a dry run the server only checks the request.
-async fn ask_to_drain(
-    node: NodeId,
-    undrain: bool,
-    app: &App,
-) -> Result<v1::DrainNodeResponse, Failure> {
-    let request = v1::DrainNodeRequest { node: node.0, undrain, dry_run: app.dry_run };
-    app.mutate(request, rpc!(admin.drain_node)).await
 }
 
 /// Runs `vsctl node undrain`.
@@ -174,7 +166,13 @@ pub(crate) async fn undrain(args: &UndrainArgs, app: &App) -> anyhow::Result<Exi
 
     let plan = RebalancePlan::for_node(node, NodeWish::In, app).await?;
     plan.announce(app)?;
-    let answer = ask_to_drain(node, true, app).await?;
+    let request = v1::DrainNodeRequest {
+        node: node.0,
+        undrain: true,
+        dry_run: app.dry_run,
+        ..Default::default()
+    };
+    let answer = app.mutate(request, rpc!(admin.drain_node)).await?;
     if app.dry_run {
         return Ok(Exit::Ok);
     }
@@ -197,7 +195,13 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
 
     // A dry run comes first, so that the user is not asked to confirm what would be refused. Only
     // too little space is reported later, after the plan.
-    let request = v1::RemoveNodeRequest { node: node.0, dry_run: true, lost, accept_loss };
+    let request = v1::RemoveNodeRequest {
+        node: node.0,
+        dry_run: true,
+        lost,
+        accept_loss,
+        accept_single_copy: false,
+    };
     let expected = match app.query_long_running(request, call).await {
         Err(failure) if failure.code != ErrorCode::NoSpace => return Err(failure.into()),
         Ok(answer)
@@ -227,7 +231,8 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
     let stop = vsd_command("stop", &info, &nodes);
     switch_to_other_nodes(node, &nodes, app).await;
 
-    let request = v1::RemoveNodeRequest { node: node.0, dry_run: false, lost, accept_loss };
+    let accept_single_copy = expected.leaves_single_copy;
+    let request = v1::RemoveNodeRequest { dry_run: false, accept_single_copy, ..request };
     let answer = app.mutate_long_running(request, call).await?;
     let info = answer.node.unwrap_or_default();
 

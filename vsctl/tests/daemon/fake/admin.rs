@@ -186,6 +186,7 @@ impl admin_server::Admin for FakeDaemon {
                 changed,
                 job: None,
                 warnings: Vec::new(),
+                leaves_single_copy: false,
             }));
         }
 
@@ -195,6 +196,7 @@ impl admin_server::Admin for FakeDaemon {
             changed,
             job,
             warnings: Vec::new(),
+            leaves_single_copy: false,
         }))
     }
 

@@ -19,6 +19,7 @@ use vsd_core_state::meta::{
     table::{JobKind, Response, Role},
 };
 
+use super::single_copy::single_copy_not_accepted;
 use crate::service::AdminService;
 
 impl AdminService {
@@ -89,17 +90,19 @@ impl AdminService {
                 node: Some(info),
                 changed: repeated,
                 job,
-                warnings: Vec::new(),
+                ..Default::default()
             });
         }
         drop(state);
 
         let command = Command::NodeSetDesiredState { node, desired_state };
         let mut warnings = Vec::new();
+        let mut leaves_single_copy = false;
         if desired_state == DesiredState::Draining {
             self.meta.dry_run(command.clone()).await?.into_result()?;
             warnings.extend(self.replica_warning(node)?);
             warnings.extend(self.check_fits(node, v1::NodeWish::Draining).await?);
+            leaves_single_copy = self.leaves_single_copy(node).await?;
         }
 
         if request.dry_run {
@@ -116,10 +119,18 @@ impl AdminService {
                 changed: true,
                 job: None,
                 warnings,
+                leaves_single_copy,
             });
         }
 
+        if leaves_single_copy && !request.accept_single_copy {
+            return Err(single_copy_not_accepted(node));
+        }
         self.meta.propose_for(call, command).await?.into_result()?;
+        if !request.undrain && !request.accept_single_copy {
+            self.undo_if_single_copy(node, record.desired_state).await?;
+        }
+
         let state = self.meta.read().await?;
         let job = Self::open_job_for(&state.view(), node, JobKind::Drain)?;
         Ok(v1::DrainNodeResponse {
@@ -127,6 +138,7 @@ impl AdminService {
             changed: true,
             job,
             warnings,
+            leaves_single_copy,
         })
     }
 
@@ -181,33 +193,25 @@ impl AdminService {
         warnings.extend(self.vote_warning(node)?);
         warnings.extend(self.replica_warning(node)?);
 
-        let layout = self.meta.layout_without(node).await?;
-        let remove = Command::NodeRemove { node, layout, lost: request.lost, job: None };
-        let at_once = self.meta.dry_run(remove.clone()).await?.into_result();
-        let (has_chunks, has_upload) = self.node_usage(node).await?;
-        let command = match at_once {
-            Ok(_) if request.lost || before.status() == NodeState::Down || !has_upload => remove,
-            Err(refused) if request.lost || !has_chunks => return Err(refused.into()),
-            Err(_) if before.status() == NodeState::Down => {
-                return Err(Failure::new(
-                    ErrorCode::Conflict,
-                    format!("{node} is down and holds chunks that are still needed"),
-                )
-                .because("it can be removed once they are repaired elsewhere, or the node is back")
-                .hint(format!("vsctl node rm {node} --lost")));
-            }
-            Ok(_) | Err(_) => {
-                let desired_state =
-                    Command::NodeSetDesiredState { node, desired_state: DesiredState::Out };
-                self.meta.dry_run(desired_state.clone()).await?.into_result()?;
-                warnings.extend(self.check_fits(node, v1::NodeWish::Out).await?);
-                desired_state
-            }
-        };
+        let command = self.removal_command(&before, request.lost).await?;
+        let drains_first = matches!(command, Command::NodeSetDesiredState { .. });
+        if drains_first {
+            warnings.extend(self.check_fits(node, v1::NodeWish::Out).await?);
+        } else if request.lost {
+            warnings.extend(self.repair_room_warning(node).await);
+        }
+
+        let leaves_single_copy = drains_first && self.leaves_single_copy(node).await?;
+        if leaves_single_copy && !request.accept_single_copy && !request.dry_run {
+            return Err(single_copy_not_accepted(node));
+        }
 
         self.move_sole_vote_from(node, request.dry_run).await?;
         if !request.dry_run {
             self.meta.propose_for(call, command).await?.into_result()?;
+            if drains_first && !request.accept_single_copy {
+                self.undo_if_single_copy(node, record.desired_state).await?;
+            }
         }
 
         let state = self.meta.read().await?;
@@ -219,6 +223,47 @@ impl AdminService {
             lost_videos,
             lost_videos_total,
             warnings,
+            leaves_single_copy,
+        })
+    }
+
+    /// Returns the command that removes a node at once, or else the one that opens a job for it.
+    async fn removal_command(&self, info: &v1::NodeInfo, lost: bool) -> Result<Command, Failure> {
+        let node = NodeId(info.id);
+        let is_down = info.status() == NodeState::Down;
+
+        let layout = self.meta.layout_without(node).await?;
+        let remove = Command::NodeRemove { node, layout, lost, job: None };
+        let at_once = self.meta.dry_run(remove.clone()).await?.into_result();
+        let (has_chunks, has_upload) = self.node_usage(node).await?;
+        match at_once {
+            Ok(_) if lost || is_down || !has_upload => Ok(remove),
+            Err(refused) if lost || !has_chunks => Err(refused.into()),
+            Err(_) if is_down => Err(Failure::new(
+                ErrorCode::Conflict,
+                format!("{node} is down and holds chunks that are still needed"),
+            )
+            .because("it can be removed once they are repaired elsewhere, or the node is back")
+            .hint(format!(
+                "if it is lost, first add its replacement with `vsctl node add`, and then run \
+                 `vsctl node rm {node} --lost`"
+            ))),
+            Ok(_) | Err(_) => {
+                let drain = Command::NodeSetDesiredState { node, desired_state: DesiredState::Out };
+                self.meta.dry_run(drain.clone()).await?.into_result()?;
+                Ok(drain)
+            }
+        }
+    }
+
+    /// Warns if the other nodes cannot take over from a lost one. That must not prevent its removal.
+    async fn repair_room_warning(&self, lost: NodeId) -> Option<String> {
+        let failure = self.check_fits(lost, v1::NodeWish::Out).await.err()?;
+        (failure.code == ErrorCode::NoSpace).then(|| {
+            format!(
+                "the other nodes cannot take over all data of {lost}, so some videos keep less \
+                 redundancy until you add its replacement with `vsctl node add`"
+            )
         })
     }
 

@@ -8,5 +8,6 @@ pub(crate) mod layout;
 pub(crate) mod loss;
 pub(crate) mod membership;
 mod replicas;
+pub(crate) mod single_copy;
 mod size;
 pub mod upgrade;

@@ -53,6 +53,15 @@ pub(super) struct JoinToken {
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct DrainParams {
+    /// Drains it even if videos are then on a single node.
+    accept_single_copy: bool,
+    /// Answers as it would, and changes nothing.
+    dry_run: bool,
+}
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub(super) struct UndrainParams {
     /// Answers as it would, and changes nothing.
     dry_run: bool,
 }
@@ -64,6 +73,8 @@ pub(super) struct RemoveParams {
     lost: bool,
     /// With `lost`: removes it even if some videos cannot be rebuilt.
     accept_loss: bool,
+    /// Without `lost`: removes it even if videos are then on a single node.
+    accept_single_copy: bool,
     /// Answers as it would, and changes nothing.
     dry_run: bool,
 }
@@ -78,6 +89,8 @@ pub(super) struct ChangedNode {
     job: Option<String>,
     /// What the cluster loses with the node, and which videos are converted first.
     warnings: Vec<String>,
+    /// Videos end up on a single node, which needs `accept_single_copy` unless this is a dry run.
+    leaves_single_copy: bool,
 }
 
 impl ChangedNode {
@@ -86,9 +99,11 @@ impl ChangedNode {
         changed: bool,
         job: Option<u64>,
         warnings: Vec<String>,
+        leaves_single_copy: bool,
     ) -> Self {
         let job = job.map(|id| JobId(id).to_string());
-        Self { node: NodeRow::new(&node.unwrap_or_default(), None), changed, job, warnings }
+        let node = NodeRow::new(&node.unwrap_or_default(), None);
+        Self { node, changed, job, warnings, leaves_single_copy }
     }
 }
 
@@ -131,9 +146,10 @@ pub(super) async fn drain(
     State(gateway): Shared,
     call: Call,
     InPath(id): InPath,
-    Params(DrainParams { dry_run }): Params<DrainParams>,
+    Params(DrainParams { accept_single_copy, dry_run }): Params<DrainParams>,
 ) -> Reply {
-    let request = v1::DrainNodeRequest { node: parse_id(&id)?, undrain: false, dry_run };
+    let node = parse_id(&id)?;
+    let request = v1::DrainNodeRequest { node, undrain: false, dry_run, accept_single_copy };
     set_draining(&gateway, &call, request).await
 }
 
@@ -141,28 +157,43 @@ pub(super) async fn undrain(
     State(gateway): Shared,
     call: Call,
     InPath(id): InPath,
-    Params(DrainParams { dry_run }): Params<DrainParams>,
+    Params(UndrainParams { dry_run }): Params<UndrainParams>,
 ) -> Reply {
-    let request = v1::DrainNodeRequest { node: parse_id(&id)?, undrain: true, dry_run };
+    let node = parse_id(&id)?;
+    let request = v1::DrainNodeRequest { node, undrain: true, dry_run, ..Default::default() };
     set_draining(&gateway, &call, request).await
 }
 
 async fn set_draining(gateway: &Gateway, call: &Call, request: v1::DrainNodeRequest) -> Reply {
     let done = gateway.admin().node_drain(call, request).await?;
-    Ok(json(&ChangedNode::new(done.node, done.changed, done.job, done.warnings)))
+    Ok(json(&ChangedNode::new(
+        done.node,
+        done.changed,
+        done.job,
+        done.warnings,
+        done.leaves_single_copy,
+    )))
 }
 
 pub(super) async fn remove(
     State(gateway): Shared,
     call: Call,
     InPath(id): InPath,
-    Params(RemoveParams { lost, accept_loss, dry_run }): Params<RemoveParams>,
+    Params(params): Params<RemoveParams>,
 ) -> Reply {
-    let request = v1::RemoveNodeRequest { node: parse_id(&id)?, lost, accept_loss, dry_run };
+    let RemoveParams { lost, accept_loss, accept_single_copy, dry_run } = params;
+    let node = parse_id(&id)?;
+    let request = v1::RemoveNodeRequest { node, lost, accept_loss, accept_single_copy, dry_run };
     let done = gateway.admin().node_rm(&call, request).await?;
 
     Ok(json(&RemovedNode {
-        node: ChangedNode::new(done.node, done.changed, done.job, done.warnings),
+        node: ChangedNode::new(
+            done.node,
+            done.changed,
+            done.job,
+            done.warnings,
+            done.leaves_single_copy,
+        ),
         lost_videos: done.lost_videos.into_iter().map(|video| video.id).collect(),
         lost_videos_total: done.lost_videos_total,
     }))

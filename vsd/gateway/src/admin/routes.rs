@@ -42,7 +42,7 @@ pub(crate) fn all() -> Vec<Route<Arc<Gateway>>> {
             .gives_json::<nodes::ChangedNode>(),
         Route::new("POST /nodes/{id}/undrain", OPERATE, nodes::undrain)
             .summary("Let a drained node accept chunks again")
-            .query::<nodes::DrainParams>()
+            .query::<nodes::UndrainParams>()
             .gives_json::<nodes::ChangedNode>(),
         Route::new("DELETE /nodes/{id}", OPERATE, nodes::remove)
             .summary("Drain a node, then remove it permanently")
