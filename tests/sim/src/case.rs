@@ -17,6 +17,8 @@ pub struct Shape {
     pub drives: usize,
     /// Whether each node keeps two copies. Its disks then have unequal sizes.
     pub is_mirrored: bool,
+    /// Whether the cluster has to recover without larger disks or more machines.
+    pub is_crowded: bool,
     pub disk_bytes: u64,
     pub superblock_bytes: u64,
     pub reserve_bytes: u64,
@@ -224,6 +226,9 @@ pub enum Act {
     MoveToTier { video: u64 },
     ScrubTier,
     Stream { takes: u64 },
+    ShrinkDisks { used_percent: u64 },
+    UseStripes,
+    LoseForGood { node: u64 },
 }
 
 #[derive(Clone, Debug)]

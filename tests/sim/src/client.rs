@@ -157,6 +157,9 @@ impl Client {
                 self.order(Command::SettingSet { name, value: is_on.into() }).await;
             }
             Act::RemoveAudio { video } => self.remove_audio(video).await,
+            Act::ShrinkDisks { used_percent } => self.world.shrink_disks(used_percent),
+            Act::UseStripes => self.use_stripes().await,
+            Act::LoseForGood { node } => self.lose_for_good(node).await,
         }
     }
 

@@ -13,9 +13,12 @@ use crate::{
 
 /// The most machines at the start, and at any time.
 pub(crate) const MACHINES_MAX: usize = 12;
+/// Of so many seeds, one has each of the following kinds.
+const SPECIAL_EVERY: u64 = 16;
 /// The seeds with this remainder test a mirror.
-const MIRRORED_EVERY: u64 = 16;
 const MIRRORED_SEED: u64 = 13;
+/// The seeds with this remainder have [small disks](crate::crowded).
+const CROWDED_SEED: u64 = 11;
 const KIB: u64 = 1 << 10;
 const MIB: u64 = 1 << 20;
 const COMPACT_BYTES_PER_S: &[u64] = &[KIB, 4 * KIB, 32 * KIB];
@@ -53,8 +56,10 @@ impl CaseKind {
 impl Case {
     #[must_use]
     pub fn new(seed: u64) -> Self {
-        if seed % MIRRORED_EVERY == MIRRORED_SEED {
-            return Self::mirrored(seed);
+        match seed % SPECIAL_EVERY {
+            MIRRORED_SEED => return Self::mirrored(seed),
+            CROWDED_SEED => return Self::crowded(seed),
+            _ => {}
         }
 
         let mut shape = Shape::drawn(&mut Stream::of(seed, "shape"));
@@ -119,7 +124,7 @@ impl Case {
 }
 
 impl Shape {
-    fn drawn(rng: &mut Stream) -> Self {
+    pub(crate) fn drawn(rng: &mut Stream) -> Self {
         let few = rng.permille(750);
         let machines = rng.between(1, if few { 6 } else { MACHINES_MAX as u64 });
         let small_disks = rng.permille(150);
@@ -162,6 +167,7 @@ impl Shape {
             zones: usize::try_from(rng.between(1, 3)).unwrap_or(1),
             drives: if rng.permille(250) { 2 } else { 1 },
             is_mirrored: false,
+            is_crowded: false,
             disk_bytes: if small_disks { rng.between(MIB, 4 * MIB) } else { 64 * MIB },
             superblock_bytes: if rng.permille(500) {
                 96 * KIB

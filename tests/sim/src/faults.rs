@@ -432,7 +432,16 @@ impl World {
     /// A machine is lost. A new one may replace it later as a new node.
     fn lose_machine(self: &Arc<Self>, node: u64, rng: &mut Stream) {
         let Some(machine) = self.victim(node) else { return };
-        let keys = listed(&machine, None);
+        if self.destroy(&machine, rng) {
+            self.later(Duration::from_secs(rng.between(5, 60)), move |world| {
+                world.start_node(machine.at)
+            });
+        }
+    }
+
+    /// Stops a machine and empties its disks. Returns false if the cluster would not survive that.
+    pub(crate) fn destroy(self: &Arc<Self>, machine: &Arc<Machine>, rng: &mut Stream) -> bool {
+        let keys = listed(machine, None);
         let id = machine.id();
 
         // A majority of the voters must survive the loss.
@@ -443,18 +452,17 @@ impl World {
             .filter(|voter| Some(**voter) != id && self.machine_of(**voter).is_some())
             .count();
         let survives = !is_voter || left > voters.len() / 2;
-        if !survives
-            || fault_limits::holds_only_spool(self, &machine)
-            || !self.takes(&machine, &keys)
+        if !survives || fault_limits::holds_only_spool(self, machine) || !self.takes(machine, &keys)
         {
-            return self.trace.say(|| "machine loss skipped: exceeds fault limits".to_owned());
+            self.trace.say(|| "machine loss skipped: exceeds fault limits".to_owned());
+            return false;
         }
 
         self.trace.say(|| format!("m{} is lost with {} replicas", machine.at, keys.len()));
-        self.crash(&machine, true, rng);
-        self.took(&machine, &keys);
+        self.crash(machine, true, rng);
+        self.took(machine, &keys);
 
-        // The machine comes back as a new node with empty disks.
+        // If the machine comes back, it is a new node with empty disks.
         let drives = machine.drives().len();
         *machine.drives() = (0..drives).map(|_| self.new_drive()).collect();
         let key = self.new_key();
@@ -463,10 +471,7 @@ impl World {
             (kept.key, kept.id) = (key, None);
             kept.spool.clear();
         }
-
-        self.later(Duration::from_secs(rng.between(5, 60)), move |world| {
-            world.start_node(machine.at)
-        });
+        true
     }
 
     fn took(&self, machine: &Machine, keys: &[ChunkKey]) {
@@ -488,8 +493,7 @@ impl World {
             for drive in machine.drives().iter_mut() {
                 drive.disk.clear_faults();
                 drive.reads_again();
-                // recovery needs disk space
-                drive.disk.set_total_bytes(ROOM_BYTES);
+                self.enlarge(drive);
                 is_faulty |= self.is_faulty(drive);
             }
             if let Some(node) = machine.node() {
@@ -521,8 +525,8 @@ impl World {
     pub(crate) fn repair_late(self: &Arc<Self>) {
         self.retire_removed();
         for machine in self.active_machines() {
-            // also machines that were added since, because recovery needs disk space
-            machine.drives().iter().for_each(|drive| drive.disk.set_total_bytes(ROOM_BYTES));
+            // also machines that were added since
+            machine.drives().iter().for_each(|drive| self.enlarge(drive));
             let is_read_only = machine
                 .node()
                 .is_some_and(|node| node.store().is_some_and(|store| store.is_read_only()));
@@ -533,6 +537,13 @@ impl World {
             {
                 self.repair(&machine);
             }
+        }
+    }
+
+    /// Gives a disk the space that a recovery needs, unless the case is about doing without.
+    fn enlarge(&self, drive: &Drive) {
+        if !self.shape().is_crowded {
+            drive.disk.set_total_bytes(ROOM_BYTES);
         }
     }
 

@@ -5,7 +5,7 @@
 //! Network, disks, clocks, processes and clients are simulated, with faults. It records what
 //! clients were promised, and checks the [`invariant`]s during the run.
 //!
-//! Modules in reading order: `random`, `case` and `draw` (what a seed decides), `kernel` (time and
+//! Modules in reading order: `random`, `case`, `draw` and `crowded` (what a seed decides), `kernel` (time and
 //! tasks), `net`, `machine` and `log`, `node` (the simulated daemon), `client`, `operator`,
 //! `session`, `reader` and `play` (users), `oracle`, `promise` and `invariant` (checks), `faults`
 //! and `fault_limits` (faults), `run` (one case), `shrink` (smaller cases).
@@ -14,6 +14,7 @@ pub mod args;
 mod bucket;
 pub mod case;
 pub mod client;
+mod crowded;
 mod draw;
 mod fault_limits;
 mod faults;

@@ -169,7 +169,7 @@ fn recover(world: &Arc<World>) {
     abandon(world);
     for look in 0_usize.. {
         // requests from the time without a leader may arrive late
-        if look % MAKE_ROOM_EVERY == 0 {
+        if look % MAKE_ROOM_EVERY == 0 && !world.shape().is_crowded {
             make_room(world);
             operator::resume(world);
         }

@@ -69,6 +69,8 @@ impl std::fmt::Debug for World {
 #[derive(Debug)]
 struct Hardware {
     rng: Stream,
+    /// The size of a new disk.
+    disk_bytes: u64,
     clocks_ms: Vec<(usize, i64)>,
     apply_stalls: Vec<(usize, Duration)>,
 }
@@ -78,9 +80,10 @@ impl World {
     pub(crate) fn new(case: Case, tracing: Tracing) -> Arc<Self> {
         let kernel = Kernel::default();
         let seed = case.seed;
+        let disk_bytes = case.shape.disk_bytes;
         let mut rng = Stream::of(seed, "machines");
         let machines: Vec<_> = (0..case.shape.machines)
-            .map(|at| new_machine(&case.shape, &mut rng, at, at % case.shape.zones))
+            .map(|at| new_machine(&case.shape, disk_bytes, &mut rng, at, at % case.shape.zones))
             .collect();
 
         let base = bootstrapped(&machines[0], &mut rng);
@@ -123,7 +126,8 @@ impl World {
             });
         }
 
-        let hardware = Hardware { rng, clocks_ms: Vec::new(), apply_stalls: Vec::new() };
+        let hardware =
+            Hardware { rng, disk_bytes, clocks_ms: Vec::new(), apply_stalls: Vec::new() };
         Arc::new(Self {
             trace: Trace::new(kernel.clone(), tracing),
             net: Net::new(case.shape.net_conditions, Stream::of(seed, "net")),
@@ -185,7 +189,8 @@ impl World {
         let mut hardware = lock(&self.hardware);
         let at = machines.len();
         let zone = usize::try_from(zone % self.case.shape.zones as u64).unwrap_or(0);
-        let machine = new_machine(&self.case.shape, &mut hardware.rng, at, zone);
+        let machine =
+            new_machine(&self.case.shape, hardware.disk_bytes, &mut hardware.rng, at, zone);
         machines.push(Arc::clone(&machine));
         machine
     }
@@ -193,7 +198,12 @@ impl World {
     /// An empty disk.
     pub(crate) fn new_drive(&self) -> Drive {
         let mut hardware = lock(&self.hardware);
-        Drive::new(Uuid::from_bytes(hardware.rng.bytes()), self.case.shape.disk_bytes)
+        Drive::new(Uuid::from_bytes(hardware.rng.bytes()), hardware.disk_bytes)
+    }
+
+    /// Sets the size of the disks that are added from now on.
+    pub(crate) fn set_disk_bytes(&self, bytes: u64) {
+        lock(&self.hardware).disk_bytes = bytes;
     }
 
     pub(crate) fn new_key(&self) -> Uuid {
@@ -274,12 +284,18 @@ fn zone_name(zone: usize) -> String {
     format!("z{zone}")
 }
 
-fn new_machine(shape: &Shape, rng: &mut Stream, at: usize, zone: usize) -> Arc<Machine> {
+fn new_machine(
+    shape: &Shape,
+    disk_bytes: u64,
+    rng: &mut Stream,
+    at: usize,
+    zone: usize,
+) -> Arc<Machine> {
     let key = Uuid::from_bytes(rng.bytes());
     let drives = (0..shape.drives)
         .map(|_| {
             let factor = if shape.is_mirrored { rng.between(1, 4) } else { 1 };
-            Drive::new(Uuid::from_bytes(rng.bytes()), shape.disk_bytes * factor)
+            Drive::new(Uuid::from_bytes(rng.bytes()), disk_bytes * factor)
         })
         .collect();
     Arc::new(Machine::new(at, zone_name(zone), key, drives, Replica::default()))
