@@ -135,7 +135,9 @@ async fn serve(
             Ok(index_page(&stored, tree.list(&asked, &stored, None).await?))
         }
         ("GET", Some(Resource::File(_, file))) if file.is_placeholder => Err(placeholder().into()),
-        ("GET" | "HEAD", Some(Resource::File(_, file))) if file.bytes == 0 => Ok(headers_of(&file)),
+        ("GET" | "HEAD", Some(Resource::File(_, file))) if !file.has_content() => {
+            Ok(headers_of(&file))
+        }
         ("GET", Some(Resource::File(_, file))) => {
             download(gateway, call, &file, method, headers).await
         }

@@ -24,7 +24,7 @@ pub(super) enum Resource {
 
 /// Whether this is a file with bytes.
 pub(super) fn has_content(found: Option<&Resource>) -> bool {
-    matches!(found, Some(Resource::File(_, file)) if file.bytes > 0)
+    matches!(found, Some(Resource::File(_, file)) if file.has_content())
 }
 
 /// Whether this is only the name of a file whose bytes the library cannot return.

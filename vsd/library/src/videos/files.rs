@@ -59,13 +59,21 @@ pub struct LibraryFile {
 const PLACEHOLDER_MODIFIED_MS: u64 = 315_532_800_000;
 
 impl LibraryFile {
-    /// Returns an old, empty file of this name, which must not be served. A client that has the real
-    /// file sees a difference and sends it again. Leaving the name out would not do, since two-way
-    /// apps delete what vanishes.
+    /// Whether it is neither empty nor a placeholder.
+    #[must_use]
+    pub fn has_content(&self) -> bool {
+        self.bytes > 0 && !self.is_placeholder
+    }
+
+    /// Returns an old file of this name and one byte, which must not be served. A client that has the
+    /// real file sees a difference and sends it again.
+    ///
+    /// Leaving the name out would not do, since two-way apps delete what vanishes. Nor would an empty
+    /// file, which a mount reads without a request, and so could copy over a good one.
     fn into_placeholder(self) -> Self {
         Self {
-            bytes: 0,
-            sha256: Hash::of(&[]),
+            bytes: 1,
+            sha256: Hash::of(&[0]),
             modified_ms: PLACEHOLDER_MODIFIED_MS,
             has_own_date: false,
             is_placeholder: true,
@@ -140,7 +148,7 @@ impl Library {
         let mut taken: HashSet<_> = directory.folders.iter().cloned().collect();
         let folded = only.map(fold);
         let mut sent = Directory::of_sent(sent);
-        let empty_files = Vec::from_iter(sent.files.extract_if(.., |file| file.bytes == 0));
+        let empty_files = Vec::from_iter(sent.files.extract_if(.., |file| !file.has_content()));
         taken.extend(sent.files.iter().map(|file| file.name.clone()));
         let sent_names: HashMap<_, _> =
             sent.files.iter().map(|file| (file.name.as_str(), file.sha256)).collect();
