@@ -33,6 +33,12 @@ pub(super) struct Footage<'a> {
     pub(super) origin: OriginTags,
 }
 
+/// What came of the attempt to cut an original.
+enum Attempt {
+    Cut { frames: FrameSource, losses: Vec<String> },
+    Impossible(CutError),
+}
+
 impl Clipper {
     /// Returns the source of the frames, and what the clip then loses of the uploaded file.
     pub(super) async fn choose_frames(
@@ -56,11 +62,11 @@ impl Clipper {
 
             if !losses.is_empty() {
                 match self.cut_original(asset, uncut, &marks_us, &origin, request).await? {
-                    Ok(chosen) => return Ok(chosen),
-                    Err(CutError::NoKeyframe(keys_us)) => {
+                    Attempt::Cut { frames, losses } => return Ok((frames, losses)),
+                    Attempt::Impossible(CutError::NoKeyframe(keys_us)) => {
                         return Err(no_keyframe(&keys_us, from_us));
                     }
-                    Err(CutError::Uncuttable(why)) => {
+                    Attempt::Impossible(CutError::Uncuttable(why)) => {
                         losses.push(format!("the original file cannot be cut, because {why}"));
                     }
                 }
@@ -71,7 +77,7 @@ impl Clipper {
         Ok((FrameSource::Stored { plan, origin }, losses))
     }
 
-    /// The outer error is a failed read, which is no reason to make do with the stored tracks.
+    /// An error may be transient, and so is no reason to make do with the stored tracks.
     async fn cut_original(
         &self,
         asset: &AssetRecord,
@@ -79,12 +85,14 @@ impl Clipper {
         marks_us: &Range<u64>,
         origin: &OriginTags,
         request: &v1::MakeClipRequest,
-    ) -> Result<Result<(FrameSource, Vec<String>), CutError>, Failure> {
-        let uncuttable = |why: &str| Ok(Err(CutError::Uncuttable(why.to_owned())));
+    ) -> Result<Attempt, Failure> {
+        let uncuttable = |why: &str| Ok(Attempt::Impossible(CutError::Uncuttable(why.to_owned())));
         if !uncut.source.container.split(',').any(|name| name == "mov") {
-            return uncuttable("it is no MP4 or MOV");
+            return uncuttable("it is not an MP4 or MOV");
         }
         let Some(probed) = uncut.probed else { return uncuttable("it cannot be read") };
+
+        let _turn = self.index_turns.acquire().await;
         let Some((brand, index)) = self.read_index(asset).await? else {
             return uncuttable("its index is missing or too long");
         };
@@ -99,11 +107,13 @@ impl Clipper {
             origin: origin.clone(),
             mark: request.upload.clone().into(),
         };
-        Ok(self.uploader.ffmpeg().cut_original(&request).await.map(|cut| {
-            let losses = uncut.losses_of_original(&request.streams, &cut);
-            let audio = uncut.audio_in(probed, &cut);
-            (FrameSource::Original { cut, audio }, losses)
-        }))
+        Ok(match self.uploader.ffmpeg().cut_original(&request).await? {
+            Ok(cut) => Attempt::Cut {
+                losses: uncut.losses_of_original(&request.streams, &cut),
+                frames: FrameSource::Original { audio: uncut.audio_in(probed, &cut), cut },
+            },
+            Err(why) => Attempt::Impossible(why),
+        })
     }
 
     /// Returns the brand of an original, and the content of its `moov` box.

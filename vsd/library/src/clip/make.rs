@@ -116,7 +116,11 @@ impl Clipper {
 
         // In a tag, a guess would pass for a fact.
         let date = self.library.date_of(&found.video, &found.asset).filter(|date| !date.is_guess());
-        let probed = self.probe_original(&found.asset).await;
+        let probed = match self.probe_original(&found.asset).await {
+            // Without the probe, nobody can say what a trim would lose.
+            Err(failure) if request.replace => return Err(failure),
+            probed => probed,
+        };
         let (camera, origin_notice) = camera_for(&probed, request.replace);
 
         let footage = Footage {

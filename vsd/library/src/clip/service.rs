@@ -5,6 +5,7 @@ use std::sync::{
     atomic::{AtomicU64, Ordering::Relaxed},
 };
 
+use tokio::sync::Semaphore;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{UploadId, VideoId},
@@ -34,6 +35,8 @@ use crate::{
 
 /// How many clips a node writes at a time. Each reads as fast as the disks allow.
 pub(super) const CLIPS_MAX: usize = 4;
+/// How many indexes of originals a node holds at a time, to plan their cuts.
+const INDEXES_MAX: usize = 2;
 
 /// Makes the clips of one node.
 #[derive(Debug)]
@@ -43,6 +46,8 @@ pub struct Clipper {
     pub(super) reader: Arc<NodeReader>,
     pub(super) running: ConcurrencyLimit<()>,
     pub(super) running_uploads: ConcurrencyLimit<UploadId>,
+    /// Bounds the memory for the indexes of originals, which dry runs read too.
+    pub(super) index_turns: Semaphore,
     pub(super) clips_made: AtomicU64,
     pub(super) contents_replaced: AtomicU64,
 }
@@ -98,6 +103,7 @@ impl Clipper {
             reader,
             running: ConcurrencyLimit::new(CLIPS_MAX),
             running_uploads: ConcurrencyLimit::new(1),
+            index_turns: Semaphore::new(INDEXES_MAX),
             clips_made: 0.into(),
             contents_replaced: 0.into(),
         })

@@ -4,7 +4,10 @@
 
 use std::io::{self, Read, Write};
 
-use vs_core::codec;
+use vs_core::{
+    codec,
+    error::{ErrorCode, Failure},
+};
 use vsd_base::{boxed, config::MediaConfig};
 use vsd_core_media::clip::original::{
     CUT_INDEX_BYTES_MAX, CutError, CutRequest, OriginalCut, cut_original,
@@ -18,23 +21,23 @@ pub const CHILD_ARGUMENT: &str = "--internal-cut-original";
 /// A cut has a new index, and up to one range for each chunk of the old one.
 const ANSWER_BYTES_MAX: usize = 4 * CUT_INDEX_BYTES_MAX;
 
-type Answer = Result<OriginalCut, CutError>;
+/// The cut, or why the file allows none.
+pub(crate) type CutAnswer = Result<OriginalCut, CutError>;
 
-/// Starts the child, and returns its cut once the ranges are checked.
+/// Starts the child, and returns its answer once the ranges are checked.
 #[boxed]
-pub(crate) async fn cut_in_child(media: &MediaConfig, request: &CutRequest) -> Answer {
-    let unread = |why: &dyn std::fmt::Debug| {
-        tracing::warn!(?why, "the child that cuts an original has failed");
-        CutError::Uncuttable("its index could not be read".to_owned())
-    };
+pub(crate) async fn cut_in_child(
+    media: &MediaConfig,
+    request: &CutRequest,
+) -> Result<CutAnswer, Failure> {
+    let invalid = || Failure::new(ErrorCode::Internal, "the plan of the cut is invalid");
 
     let input = codec::encode(request);
-    let answer = output_of_own_child(media, CHILD_ARGUMENT, input, ANSWER_BYTES_MAX).await;
-    let answer: Answer =
-        codec::decode(&answer.map_err(|error| unread(&error))?).map_err(|error| unread(&error))?;
-
-    let cut = answer?;
-    if cut.is_within(request.file_bytes) { Ok(cut) } else { Err(unread(&"its ranges are invalid")) }
+    let output = output_of_own_child(media, CHILD_ARGUMENT, input, ANSWER_BYTES_MAX).await?;
+    match codec::decode::<CutAnswer>(&output).map_err(|error| invalid().because(error))? {
+        Ok(cut) if !cut.is_within(request.file_bytes) => Err(invalid()),
+        answer => Ok(answer),
+    }
 }
 
 /// The whole work of the child.
@@ -47,7 +50,7 @@ pub fn run_as_child() -> io::Result<()> {
     let request: CutRequest = codec::decode(&input).map_err(io::Error::other)?;
     drop(input);
 
-    let answer: Answer = cut_original(&request);
+    let answer: CutAnswer = cut_original(&request);
     let mut stdout = io::stdout();
     stdout.write_all(&codec::encode(&answer))?;
     stdout.flush()

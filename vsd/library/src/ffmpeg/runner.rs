@@ -16,7 +16,7 @@ use tokio_util::io::ReaderStream;
 use vs_core::error::Failure;
 use vsd_base::{boxed, config::MediaConfig};
 use vsd_core_media::{
-    clip::original::{CutError, CutRequest, OriginalCut},
+    clip::original::CutRequest,
     encode::encoder::{Encoder, Priority},
     upload::{
         ffmpeg_args::{Excerpt, FIRST_OUTPUT_FD, FfmpegVersion, pass_args},
@@ -31,7 +31,7 @@ use super::{
         ChildProcess, ChildReadError, ReadDeadline, common_args, ffmpeg_version, probe,
         program_missing,
     },
-    original_cutter::cut_in_child,
+    original_cutter::{CutAnswer, cut_in_child},
     sample_lister::list_in_child,
 };
 
@@ -74,7 +74,7 @@ impl FfmpegRunner {
     }
 
     /// Plans the cut of an MP4 or MOV.
-    pub(crate) async fn cut_original(&self, request: &CutRequest) -> Result<OriginalCut, CutError> {
+    pub(crate) async fn cut_original(&self, request: &CutRequest) -> Result<CutAnswer, Failure> {
         cut_in_child(&self.media, request).await
     }
 
