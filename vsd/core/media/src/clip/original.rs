@@ -70,7 +70,7 @@ pub struct OriginalCut {
     /// The indexes of the streams that the file has.
     pub streams: Vec<usize>,
     pub has_timecode: bool,
-    /// Some timed metadata was to be kept, and cannot be cut.
+    /// A timecode or other timed metadata was to be kept, and cannot be cut.
     pub has_lost_data: bool,
 }
 
@@ -197,7 +197,7 @@ fn select_tracks(request: &CutRequest) -> Result<(Vec<KeptTrack<'_>>, bool), Unc
             {
                 // The pictures and the audio are worth keeping without it.
                 let Ok(source) = SourceTrack::parse(trak, timescale) else {
-                    has_lost_data |= content == Content::Data;
+                    has_lost_data |= request.keeps_data;
                     continue;
                 };
                 source
@@ -239,7 +239,7 @@ fn align_to_first_frame(tracks: &mut [KeptTrack<'_>]) {
     let start_us = starts_us.min().unwrap_or(0);
 
     for KeptTrack { source, .. } in tracks {
-        source.move_forward(ticks_of(start_us, source));
+        source.shift_earlier(ticks_of(start_us, source));
     }
 }
 

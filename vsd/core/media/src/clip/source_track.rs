@@ -169,7 +169,7 @@ impl<'a> SourceTrack<'a> {
     }
 
     /// Lets the track be shown so many ticks earlier.
-    pub(super) fn move_forward(&mut self, ticks: i64) {
+    pub(super) fn shift_earlier(&mut self, ticks: i64) {
         self.shift = self.shift.saturating_sub(ticks);
         self.shown =
             (self.shown.start.saturating_sub(ticks)).max(0)..self.shown.end.saturating_sub(ticks);
