@@ -68,21 +68,28 @@ impl Uncut<'_> {
         losses.iter().filter(|(is_lost, _)| *is_lost).map(|(_, what)| (*what).to_owned()).collect()
     }
 
-    /// The streams of the original to cut: its first video, and all audio but that whose track was removed.
-    /// A removed track must not be heard again in the clip.
+    /// The streams of the original to cut: its first video, and its audio. A removed track must not be heard
+    /// again in the clip, and a stream that never had a track may have the same audio.
     #[must_use]
     pub fn wanted_streams(&self, probed: &MediaPlan) -> Vec<WantedStream> {
         let picture = probed.tracks.iter().find(|plan| plan.track.kind == TrackKind::Video);
         let mut wanted =
             Vec::from_iter(picture.map(|plan| WantedStream { index: plan.stream, language: None }));
 
-        for (index, stream) in probed.source.streams.iter().enumerate() {
+        let has_removed_audio = probed
+            .tracks
+            .iter()
+            .any(|plan| plan.track.kind == TrackKind::Audio && self.stored_track(plan).is_none());
+
+        let streams = probed.source.streams.iter().enumerate();
+        for (index, stream) in streams.filter(|(_, stream)| stream.kind == "audio") {
             let plan = probed.tracks.iter().find(|plan| plan.takes_stream(index));
-            let track = plan.map(|plan| self.stored_track(plan));
-            if stream.kind == "audio" && track != Some(None) {
-                let language = track.flatten().map_or(&stream.language, |track| &track.language);
-                wanted.push(WantedStream { index, language: language.clone() });
-            }
+            let language = match plan.and_then(|plan| self.stored_track(plan)) {
+                Some(track) => &track.language,
+                None if has_removed_audio => continue,
+                None => &stream.language,
+            };
+            wanted.push(WantedStream { index, language: language.clone() });
         }
         wanted
     }
