@@ -18,6 +18,8 @@ const CRC_MASK_DELTA: u32 = 0xa282_ead8;
 const STARTING_TYPES: [u8; 2] = [1, 2];
 /// The smallest unit that a disk writes as a whole.
 const SECTOR_BYTES: usize = 512;
+/// A record may have only its end in a sector. Fewer zeros than these may be what was written there.
+const UNWRITTEN_BYTES_MIN: usize = 16;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum WalState {
@@ -87,7 +89,7 @@ fn has_unwritten_sector(wal: &[u8], record: Range<usize>) -> bool {
     let sectors = record.start / SECTOR_BYTES..record.end.div_ceil(SECTOR_BYTES);
     sectors.map(|sector| sector * SECTOR_BYTES).any(|start| {
         let bytes = &wal[start.max(record.start)..wal.len().min(start + SECTOR_BYTES)];
-        bytes.iter().all(|byte| *byte == 0)
+        bytes.len() >= UNWRITTEN_BYTES_MIN && bytes.iter().all(|byte| *byte == 0)
     })
 }
 
@@ -142,6 +144,11 @@ mod tests {
         let wal = [fragment(FULL, 2_000), fragment(FULL, 20)];
         assert_eq!(with_zeros(&wal, 0..512), WalState::Damaged);
         assert_eq!(with_zeros(&wal, 512..1_024), WalState::Damaged);
+    }
+
+    #[test]
+    fn a_few_zeros_that_reach_into_the_last_sector_are_damage() {
+        assert_eq!(with_zeros(&[fragment(FULL, 507)], 512..514), WalState::Damaged);
     }
 
     #[test]
