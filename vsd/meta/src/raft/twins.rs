@@ -21,8 +21,10 @@ use super::{
     peers::{PeerIdentity, Peers},
 };
 
-/// How long a running node may take to answer. A start waits this long for a machine that is off.
-const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long a running node may take to answer at a start, which waits this long for each machine that is off.
+const START_TIMEOUT: Duration = Duration::from_secs(1);
+/// The same before a node's address is changed. It is longer, since a node that only stalls would be replaced.
+const MOVE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Asks addresses for the node that runs there.
 #[derive(Clone, Debug)]
@@ -42,12 +44,14 @@ impl TwinProbe {
         let own_record = others.remove(&node);
 
         // The twin may have moved since the copy was made, which only the other nodes know.
-        let answers = join_all(others.iter().map(|(other, addr)| self.poll(*other, addr))).await;
+        let answers =
+            join_all(others.iter().map(|(other, addr)| self.poll(*other, addr, START_TIMEOUT)))
+                .await;
         let their_records = answers.into_iter().flatten().map(|answer| answer.caller_addr);
         let recorded: BTreeSet<_> = their_records.chain(own_record).collect();
 
         for addr in recorded {
-            if self.poll(node, &addr).await.is_some() {
+            if self.poll(node, &addr, START_TIMEOUT).await.is_some() {
                 return Err(running_elsewhere(node, &addr));
             }
         }
@@ -65,15 +69,19 @@ impl TwinProbe {
         if recorded == claimed {
             return Ok(());
         }
-        match self.poll(node, recorded).await {
-            Some(answer) if answer.addr != claimed => Err(running_elsewhere(node, recorded)),
+
+        // A node of an earlier release does not tell its address.
+        match self.poll(node, recorded, MOVE_TIMEOUT).await {
+            Some(answer) if !answer.addr.is_empty() && answer.addr != claimed => {
+                Err(running_elsewhere(node, recorded))
+            }
             _ => Ok(()),
         }
     }
 
     /// Returns `None` unless that very node of this cluster answers. Calls over a node's usual connections
     /// carry its address, and would lead the others to a copy.
-    async fn poll(&self, node: NodeId, addr: &str) -> Option<v1::PollResponse> {
+    async fn poll(&self, node: NodeId, addr: &str, timeout: Duration) -> Option<v1::PollResponse> {
         let peers =
             Peers::new(self.me, self.connector.clone(), self.source_ip, None, Handle::current());
         peers.set_addr(node, addr);
@@ -82,15 +90,15 @@ impl TwinProbe {
         let request = v1::PollRequest::default();
         let poll =
             |mut to: v1::peer_client::PeerClient<_>, request| async move { to.poll(request).await };
-        peers.call(node, PROBE_TIMEOUT, request, poll).await.ok()
+        peers.call(node, timeout, request, poll).await.ok()
     }
 }
 
 /// The refusal of a node whose twin runs at `addr`.
 pub(crate) fn running_elsewhere(node: NodeId, addr: &str) -> Failure {
     Failure::new(ErrorCode::Conflict, format!("{node} is running elsewhere, at {addr}"))
-        .because("this data directory is a copy of that node's, and two cannot run as one node")
-        .because(format!("to move {node} here, stop it there first, and never start it there again"))
+        .because("one data directory is a copy of the other, and two cannot run as one node")
+        .because(format!("to run {node} here, stop it there first, and never start it there again"))
         .hint(format!(
             "to join as a new node, run `vsctl --endpoint {addr} node add`, and paste its line here \
              with an empty `--data-dir DIR` and empty chunk directories"
