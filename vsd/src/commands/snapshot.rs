@@ -25,7 +25,7 @@ use vsd_base::{
     system::{print, rfc3339, wall_ms},
 };
 use vsd_cluster::{
-    join::{data_dir, replacement::Replacement},
+    join::{data_dir, replacement::Replacement, setup},
     journal::survey::DiskSurvey,
     tier::snapshot_objects::Head,
 };
@@ -336,7 +336,12 @@ fn install(config: &Config, file: &File, survey: &DiskSurvey) -> Result<LoadedSn
     let load = |folder: &Path| {
         Ok(offline::load_snapshot(file, folder, &node_spec(config), disks.as_ref(), wall_ms())?)
     };
-    let Some(disks) = &disks else { return data_dir::create_from_snapshot(root, &who, load) };
+    let Some(disks) = &disks else {
+        // The directories that the snapshot lists are not those of the new node.
+        let loaded = data_dir::create_from_snapshot(root, &who, load)?;
+        setup::remember(config)?;
+        return Ok(loaded);
+    };
 
     let replacement = Replacement::begin(root, &who)?;
     let loaded = load(&replacement.staging_dir())?;

@@ -171,7 +171,7 @@ pub async fn open_storage_dirs(
     let mut unusable = Vec::new();
     let known_here = registered_dirs(&state.view(), node)?;
     check_none_forgotten(config, &known_here)?;
-    setup::check_nothing_forgotten(config)?;
+    setup::check_nothing_forgotten(config, &known_here)?;
     let mut claimed = claim_dirs(config, data, &known_here, &mut unusable);
 
     // The ids are placeholders until the cluster, or else this node's state, has given them.

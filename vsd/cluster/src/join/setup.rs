@@ -1,12 +1,13 @@
 //! Records how a node stores its chunks, and refuses a start that has lost those settings.
 
-use std::path::absolute;
+use std::path::{PathBuf, absolute};
 
 use vs_core::{
     error::{ErrorCode, Failure},
     text::shell_quote_path,
 };
 use vsd_base::config::{Config, RememberedSetup};
+use vsd_core_state::meta::table::DirRecord;
 use vsd_store::storage::{
     identity::IDENTITY,
     key_file::{LOST_KEY_HINT, key_file},
@@ -32,18 +33,25 @@ pub fn remember(config: &Config) -> Result<(), Failure> {
 
 /// Fails if the node would make a default chunk directory in place of its disks, or write plaintext
 /// for want of its key. Its disks may not be mounted, and so cannot tell.
-pub(super) fn check_nothing_forgotten(config: &Config) -> Result<(), Failure> {
+pub(super) fn check_nothing_forgotten(config: &Config, known: &[DirRecord]) -> Result<(), Failure> {
     let data_dir = &config.node.data_dir;
     let setup = RememberedSetup::read(data_dir)?;
-    let forget = format!("`rm {}`", shell_quote_path(&RememberedSetup::path(data_dir)));
+    let setup_file = RememberedSetup::path(data_dir);
+    let default_dir = absolute(data_dir).unwrap_or_else(|_| data_dir.clone()).join("chunks");
 
-    let default_dir = data_dir.join("chunks");
+    // Without a setup, as after an upgrade, the metadata has the directories.
+    let last_dirs = if setup_file.exists() {
+        setup.chunk_dirs
+    } else {
+        known.iter().map(|dir| PathBuf::from(&dir.path)).collect()
+    };
+
     let makes_default_dir = config.storage.dirs.is_empty() && !default_dir.join(IDENTITY).exists();
-    if makes_default_dir && !setup.chunk_dirs.is_empty() {
-        let dirs = Vec::from_iter(setup.chunk_dirs.iter().map(|dir| dir.display().to_string()));
+    if makes_default_dir && !last_dirs.is_empty() && !last_dirs.contains(&default_dir) {
+        let dirs = Vec::from_iter(last_dirs.iter().map(|dir| dir.display().to_string()));
         return Err(Failure::new(ErrorCode::Config, "this node's disks are not in storage.dirs")
             .because(format!("it last kept its chunks in {}; nothing was changed", dirs.join(", ")))
-            .because(format!("to give those up and use {}, run {forget}", default_dir.display()))
+            .because("to give those up, list another directory in storage.dirs")
             .hint(format!(
                 "pass the node's configuration file with --config, or set under [storage]: dirs = {}",
                 toml::Value::from(dirs)
@@ -51,6 +59,7 @@ pub(super) fn check_nothing_forgotten(config: &Config) -> Result<(), Failure> {
     }
 
     if setup.encrypts && key_file(&config.storage).is_none() {
+        let forget = format!("`rm {}`", shell_quote_path(&setup_file));
         return Err(Failure::new(
             ErrorCode::Config,
             "this node's encryption key is not configured",

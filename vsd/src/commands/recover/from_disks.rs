@@ -120,9 +120,13 @@ pub(super) fn run(args: &RecoverArgs, named: &[PathBuf], given: &Config) -> Resu
     }
 
     let saved_config = save_config(&survey, &config)?;
-    setup::remember(&config)?;
     let names_dirs =
         distinct_absolute(&config.chunk_dirs()).is_subset(&distinct_absolute(&given.chunk_dirs()));
+    if !names_dirs {
+        config.file.clone_from(&saved_config);
+    }
+    setup::remember(&config)?;
+
     print_start_hint(saved_config.as_deref(), names_dirs, file_owner.is_some());
     print_later_steps(&plan.summary, disks.owner);
     Ok(())
