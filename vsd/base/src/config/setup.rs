@@ -83,11 +83,16 @@ impl RememberedSetup {
     /// configuration names programs to run, and the node's user can write both files.
     ///
     /// # Errors
-    /// When the setup is damaged.
+    /// When the setup is damaged, or the caller is root and the file is another user's.
     pub fn config_of(data_dir: &Path) -> Result<Option<PathBuf>, Failure> {
-        let is_foreign = |file: &PathBuf| {
-            geteuid().is_root() && fs::metadata(file).is_ok_and(|file| file.uid() != 0)
-        };
-        Ok(Self::read(data_dir)?.config.filter(|file| !is_foreign(file)))
+        let Some(file) = Self::read(data_dir)?.config else { return Ok(None) };
+        if geteuid().is_root() && fs::metadata(&file).is_ok_and(|file| file.uid() != 0) {
+            let what =
+                format!("the node's configuration {} belongs to another user", file.display());
+            return Err(Failure::new(ErrorCode::Config, what)
+                .because("it can name programs to run, so root does not use it unasked")
+                .hint(format!("if you trust it, add `--config {}`", shell_quote_path(&file))));
+        }
+        Ok(Some(file))
     }
 }
