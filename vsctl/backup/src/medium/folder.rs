@@ -3,9 +3,9 @@
 //! Invariant: what root adds to the backup of another user belongs to that user.
 
 use std::{
-    fs::{self, DirBuilder, File, TryLockError},
+    fs::{self, File, Permissions, TryLockError},
     io::{self, ErrorKind, Write},
-    os::unix::fs::{DirBuilderExt, OpenOptionsExt},
+    os::unix::fs::{OpenOptionsExt, PermissionsExt},
     path::{Path, PathBuf},
 };
 
@@ -30,18 +30,9 @@ use super::source::OWN;
 /// open.
 pub fn lock(root: &Path, context: &Context) -> Result<File, Failure> {
     let own = root.join(OWN);
-    // Only the owner may enter the folders, since a backup has private videos too.
-    let file = DirBuilder::new()
-        .recursive(true)
-        .mode(0o700)
-        .create(own.join("videos"))
-        .and_then(|()| inherit_owner(&own.join("videos")))
+    let file = create_private_folders(&own.join("videos"))
         .and_then(|()| create_if_missing(&own.join("lock")))
         .map_err(|error| file_error(&own, "write", &error))?;
-    sync_name(&own)
-        .and_then(|()| sync_name(&own.join("videos")))
-        .and_then(|()| sync_name(root))
-        .map_err(|error| file_error(&own, "sync", &error))?;
 
     match file.try_lock() {
         Err(TryLockError::WouldBlock) => Err(Failure::new(
@@ -59,6 +50,15 @@ pub fn lock(root: &Path, context: &Context) -> Result<File, Failure> {
         }
         Ok(()) => Ok(file),
     }
+}
+
+/// Creates folders that only their owner may enter, since a backup has private videos too.
+fn create_private_folders(folder: &Path) -> io::Result<()> {
+    create_folders(folder, |new| {
+        // Some file systems, such as exFAT, have no permissions.
+        let _ = fs::set_permissions(new, Permissions::from_mode(0o700));
+        inherit_owner(new)
+    })
 }
 
 /// The name of a folder that is the same in whichever way its path is written, and whether or not it
