@@ -8077,10 +8077,10 @@ pub struct RemoveNodeRequest {
     /// The node is permanently lost: remove it at once and rebuild its data from other nodes. Fails unless it is down.
     #[prost(bool, tag = "3")]
     pub lost: bool,
-    /// With `lost`: also if videos cannot be read without the node.
+    /// With `lost`: even if videos cannot be read without the node.
     #[prost(bool, tag = "4")]
     pub accept_loss: bool,
-    /// Without `lost`: also if videos are then on a single node.
+    /// Without `lost`: even if videos are then on a single node.
     #[prost(bool, tag = "5")]
     pub accept_single_copy: bool,
 }
@@ -8115,7 +8115,7 @@ pub struct DrainNodeRequest {
     /// Return the result without changing anything.
     #[prost(bool, tag = "3")]
     pub dry_run: bool,
-    /// Drain it also if videos are then on a single node.
+    /// Drain it even if videos are then on a single node.
     #[prost(bool, tag = "4")]
     pub accept_single_copy: bool,
 }

@@ -6,6 +6,7 @@ use vs_core::{
     id::NodeId,
     layout::DesiredState,
     limit::PAGE_ITEMS_MAX,
+    state::NodeState,
 };
 use vsd_core_state::meta::{
     Command, View,
@@ -21,9 +22,11 @@ impl AdminService {
         let view = state.view();
 
         let stores = view.node(leaving)?.is_some_and(|record| record.has_role(Role::Storage));
-        Ok(stores
-            && self.nodes_remaining_without(&view, leaving)?.len() <= 1
-            && self.has_redundant_videos(&view)?)
+
+        // A node that is down may never return.
+        let mut remaining = self.nodes_remaining_without(&view, leaving)?;
+        remaining.retain(|node| node.status() != NodeState::Down);
+        Ok(stores && remaining.len() <= 1 && self.has_redundant_videos(&view)?)
     }
 
     /// Takes a drain or a removal back if it leaves a single copy after all. Another request may have
