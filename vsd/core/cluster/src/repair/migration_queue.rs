@@ -86,7 +86,7 @@ struct AssetQueue {
     due: BTreeSet<AssetId>,
     /// The assets whose migration cannot begin now. Every scan checks them again.
     waiting: BTreeSet<AssetId>,
-    /// Why they wait, as far as the current scan has found.
+    /// Why they waited when they were last checked.
     reasons: Waits,
     /// The assets to check again at a given time.
     timers: BTreeSet<(ClusterTime, AssetId)>,
@@ -149,8 +149,8 @@ pub(super) struct MigrationInputs<'a> {
     usage: BTreeMap<NodeId, DiskUsage>,
     /// No migration may start now.
     is_held: bool,
-    /// A node of the current layout that is down, and so holds all migrations.
-    down_node: Option<NodeId>,
+    /// Why all migrations are held. It is `None` for a pause, and for a node that has only just gone.
+    hold_reason: Option<WaitReason>,
 }
 
 impl MigrationInputs<'_> {
@@ -167,8 +167,7 @@ impl MigrationInputs<'_> {
 
     fn admit(&self, asset: &AssetRecord, desired: &DesiredScheme) -> Admission {
         if self.is_held {
-            let reason = self.down_node.map(WaitReason::NodeDown);
-            return reason.map_or(Admission::Deferred, Admission::Waits);
+            return self.hold_reason.map_or(Admission::Deferred, Admission::Waits);
         }
 
         let record = |id| self.tiers.iter().find(|tier| tier.id == id);
@@ -230,9 +229,13 @@ impl<S: NodeHost> Repairer<S> {
             memory.failed.clear();
         }
         let is_paused = open.iter().any(|job| job.state == JobState::Paused);
-        let is_held = is_paused || is_away || self.has_urgent_repairs.load(Relaxed);
+        let is_repairing = self.has_urgent_repairs.load(Relaxed);
+        let is_held = is_paused || is_away || is_repairing;
         let placed_on = context.current_layout().into_iter().flat_map(|layout| &layout.nodes);
-        let down_node = first_down_node(&self.host, placed_on.map(|node| node.id));
+        let hold_reason = match first_down_node(&self.host, placed_on.map(|node| node.id)) {
+            Some(node) => Some(WaitReason::NodeDown(node)),
+            None => is_repairing.then_some(WaitReason::MissingReplicas),
+        };
         let inputs = MigrationInputs {
             context,
             view,
@@ -243,21 +246,21 @@ impl<S: NodeHost> Repairer<S> {
             tiers: view.tiers()?,
             usage: memory.unreported.add_to(self.host.cluster_view().disk_usage(), self.host.now()),
             is_held,
-            down_node,
+            hold_reason,
         };
 
         let next = self.scan(&inputs, state, memory).await?;
         match next {
             NextMigration::Rescan => {}
-            // What the last scan has found is outdated once there is room again.
+            // The scan has stopped at this asset, and checks the others only after it.
             NextMigration::Migrate(_) => {
-                self.publish_waits(&inputs.open, &Waits::new(), context.term).await?;
+                memory.queue.reasons.retain(|_, reason| reason.may_still_hold(&inputs.usage));
+                self.publish_waits(&inputs.open, &memory.queue.reasons, context.term).await?;
             }
             NextMigration::Idle => {
-                let waits = std::mem::take(&mut memory.queue.reasons);
-                // A short hold hides the reasons, which must not end their job or its pause.
-                if !is_paused && (!is_held || down_node.is_some()) {
-                    self.publish_waits(&inputs.open, &waits, context.term).await?;
+                // A hold without a reason hides the others, which must not end their job or its pause.
+                if !is_paused && (!is_held || hold_reason.is_some()) {
+                    self.publish_waits(&inputs.open, &memory.queue.reasons, context.term).await?;
                 }
                 if !is_held {
                     self.close_idle_jobs(&inputs, &memory.failed).await?;
@@ -290,6 +293,7 @@ impl<S: NodeHost> Repairer<S> {
         memory.queue.refill(&self.host, state, inputs).await?;
         let mut pacer = ScanPacer::default();
         while let Some(&id) = memory.queue.due.first() {
+            memory.queue.reasons.remove(&id);
             if let Some(asset) = inputs.view.asset(id)? {
                 let is_due = !memory.failed.contains_key(&id);
                 if let Some(next) = self.consider(inputs, &asset, is_due, memory).await? {
@@ -345,7 +349,9 @@ impl<S: NodeHost> Repairer<S> {
                 let admitted = AdmittedMigration { asset: asset.clone(), desired, footprint, job };
                 return Ok(Some(NextMigration::Migrate(Box::new(admitted))));
             }
-            Admission::Waits(reason) => drop(memory.queue.reasons.insert(asset.id, reason)),
+            Admission::Waits(reason) => {
+                memory.queue.reasons.insert(asset.id, reason);
+            }
             Admission::Granted(_) | Admission::Deferred => {}
         }
         Ok(None)
@@ -394,7 +400,7 @@ impl<S: NodeHost> Repairer<S> {
             } else if waits_for_tier {
                 (JobState::Failed, "the move will restart when the tier is available")
             } else if desired.is_some() {
-                (JobState::Failed, "the change cannot go on now, and will restart by itself")
+                (JobState::Failed, "the change is postponed, and restarts automatically")
             } else {
                 (JobState::Done, "no scheme change is needed now")
             };

@@ -14,7 +14,10 @@ use vsd_core_state::meta::{
 };
 
 use super::{executor::Repairer, room::NoRoom};
-use crate::cluster::io::{NodeHost, Unavailable};
+use crate::cluster::{
+    io::{NodeHost, Unavailable},
+    view::DiskUsage,
+};
 
 /// How many reasons the job names. It has room for few, and they mostly have one remedy.
 const REASONS_MAX: usize = 3;
@@ -25,6 +28,18 @@ pub enum WaitReason {
     NoRoom(NoRoom),
     NodeDown(NodeId),
     MissingReplicas,
+}
+
+impl WaitReason {
+    /// Whether a reason from an earlier scan is not refuted, now that another migration may begin.
+    pub(super) fn may_still_hold(self, usage: &BTreeMap<NodeId, DiskUsage>) -> bool {
+        match self {
+            Self::NoRoom(NoRoom { node, used_percent, .. }) => {
+                usage.get(&node).is_some_and(|disks| disks.used_percent() >= used_percent)
+            }
+            Self::NodeDown(_) | Self::MissingReplicas => false,
+        }
+    }
 }
 
 impl fmt::Display for WaitReason {
@@ -57,7 +72,7 @@ fn describe(waits: &Waits) -> Option<String> {
     reasons.dedup();
     let reasons = Vec::from_iter(reasons.iter().take(REASONS_MAX).map(ToString::to_string));
     let videos = counted(waits.len(), "video");
-    Some(format!("the change of redundancy waits for {videos}: {}", reasons.join("; ")))
+    Some(format!("the redundancy change of {videos} is waiting: {}", reasons.join("; ")))
 }
 
 impl<S: NodeHost> Repairer<S> {
