@@ -136,12 +136,7 @@ async fn add(request: v1::AddPhoneRequest, app: &App) -> anyhow::Result<()> {
             sanitize(&phone.account),
             new.password
         );
-        output::write_sentences(&app.style, &lines)?;
-        app.ui.message(
-            "! do not let the app delete videos after uploading: a video that is removed here \
-             still looks backed up to the app",
-        );
-        return Ok(());
+        return output::write_sentences(&app.style, &lines);
     }
     output::data(&app.style, &NEW_PHONES, &NewPhoneRow::new(&new))
 }

@@ -66,7 +66,6 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
             "An app that backs up to WebDAV can upload a phone's videos here automatically. "
             "Its password allows uploads to one folder, but not watching or deleting."
         }
-        (deletion_warning())
         @if !phones.is_empty() {
             form method="post" action="/phones/revoke" { ul.lines { @for phone in &phones { (line_of(phone)) } } }
         }
@@ -98,17 +97,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     Ok(Frame::titled("Phones").narrow(&call, content))
 }
 
-fn deletion_warning() -> Markup {
-    html! {
-        p.note {
-            strong { "Do not let the app delete videos after uploading them." }
-            " A video that is removed here stays on the phone's list, so that it is not sent every night. "
-            "The app still shows it as backed up, although the phone may have the only copy."
-        }
-    }
-}
-
-/// Lists the files that a phone takes for backed up, although the library does not keep them.
+/// Lists the files that a phone has sent, and that the library does not keep.
 fn removed_files(phone: &v1::Phone) -> Markup {
     let unnamed = phone.removed_count.saturating_sub(phone.removed_paths.len() as u64);
     html! {
@@ -197,7 +186,6 @@ pub(crate) async fn add(
             "Its videos go into " bdi { (FolderPath::of_tag(&phone.folder)) } " and are visible to " (phone.seen_by) "."
         }
         p { "Set the app to send only videos, and only from the phone to the server. Photos are not stored here." }
-        (deletion_warning())
         a.button href="/phones" { "Done" }
     };
     Ok(([(header::CACHE_CONTROL, "no-store")], Frame::titled(&phone.name).narrow(&call, content))
