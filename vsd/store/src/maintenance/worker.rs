@@ -215,7 +215,7 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
         let mut planned = Vec::new();
         let mut skip = maintenance::blocked_superblocks(&*self.shared);
         while planned.len() < PLAN_MAX
-            && let Some(found) = Compaction::plan(reader, percent, &skip)?
+            && let Some(found) = Compaction::plan_by_need(reader, percent, &skip)?
         {
             let superblock = found.superblock();
             let move_bytes = found.bytes_total();

@@ -359,7 +359,8 @@ async fn find_candidate<W: MaintenanceHost>(host: &W) -> Option<Compaction<W::Di
     });
     let (percent, actions) = trigger?;
 
-    let found = host.scan_superblocks(|reader| Compaction::plan(reader, percent, &skip)).await;
+    let found =
+        host.scan_superblocks(|reader| Compaction::plan_by_need(reader, percent, &skip)).await;
     let now = host.now();
     let wall_ms = host.wall_ms();
 

@@ -14,6 +14,7 @@
 use std::{collections::BTreeSet, io, sync::Arc};
 
 use vs_core::crc::Crc;
+use vs_core::limit::DISK_FULL_PERCENT;
 
 use super::{
     chunk::ChunkKey,
@@ -55,7 +56,26 @@ pub struct MoveBatch {
     pub unreadable: Vec<ChunkKey>,
 }
 
+/// The share of garbage that is worth compacting on a full disk, where nothing else makes room.
+const FULL_DISK_GARBAGE_PERCENT: u8 = 10;
+
 impl<D: Disk> Compaction<D> {
+    /// Like [`Self::plan`], but on a full disk less garbage is enough. Deletes that are spread over
+    /// many superblocks would otherwise free nothing.
+    ///
+    /// # Errors
+    /// When the disk does not report the size of a file.
+    pub fn plan_by_need(
+        reader: &EngineReader<D>,
+        garbage_percent_min: u8,
+        skip: &BTreeSet<u32>,
+    ) -> io::Result<Option<Self>> {
+        let is_full =
+            reader.0.disk.space().is_ok_and(|it| it.available_bytes(DISK_FULL_PERCENT) == 0);
+        let enough = if is_full { FULL_DISK_GARBAGE_PERCENT } else { u8::MAX };
+        Self::plan(reader, garbage_percent_min.min(enough), skip)
+    }
+
     /// Selects the superblock with the most garbage, if that is at least `garbage_percent_min` of
     /// its disk space. One that was not written with the current key is rewritten in any case.
     /// Ignores those in `skip`. Reads footers, so this may take long.

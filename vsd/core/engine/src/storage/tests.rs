@@ -492,6 +492,20 @@ fn with_garbage() -> (SimDisk, Vec<u8>) {
 }
 
 #[test]
+fn on_a_full_disk_less_garbage_is_worth_compacting() {
+    let (disk, _) = with_garbage();
+    let engine = open_small(&disk);
+    let finds_work =
+        || matches!(Compaction::plan_by_need(&engine.reader(), 100, &BTreeSet::new()), Ok(Some(_)));
+    disk.set_total_bytes(100 << 20);
+
+    disk.fill_up_to(6 << 20);
+    assert!(!finds_work());
+    disk.fill_up_to(4 << 20);
+    assert!(finds_work());
+}
+
+#[test]
 fn read_racing_a_delete_is_not_found_and_no_damage() {
     let disk = stored(&[1]);
     let (mut engine, _) = open(&disk);
