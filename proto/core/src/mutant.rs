@@ -51,6 +51,8 @@ mutants! {
         PlacedWhilePending,
         /// A version becomes current when only a quorum of its members is written.
         VersionCommittedAtQuorum,
+        /// A change of scheme begins unless a node is full, whether or not it fits or frees space.
+        RoomNotPlanned,
         /// One node is the handoff for several members of a group.
         TwoMembersOnOneHandoff,
         /// Replicas of a deleted asset are kept, so that a delayed PUT stays forever.

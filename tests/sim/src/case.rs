@@ -226,8 +226,9 @@ pub enum Act {
     MoveToTier { video: u64 },
     ScrubTier,
     Stream { takes: u64 },
-    ShrinkDisks { used_percent: u64 },
+    ShrinkDisks { chunks_percent: u64, used_percent: u64 },
     UseStripes,
+    ExpectStripes,
     LoseForGood { node: u64 },
 }
 

@@ -157,8 +157,11 @@ impl Client {
                 self.order(Command::SettingSet { name, value: is_on.into() }).await;
             }
             Act::RemoveAudio { video } => self.remove_audio(video).await,
-            Act::ShrinkDisks { used_percent } => self.world.shrink_disks(used_percent),
+            Act::ShrinkDisks { chunks_percent, used_percent } => {
+                self.world.shrink_disks(chunks_percent, used_percent)
+            }
             Act::UseStripes => self.use_stripes().await,
+            Act::ExpectStripes => self.world.expect_stripes(),
             Act::LoseForGood { node } => self.lose_for_good(node).await,
         }
     }

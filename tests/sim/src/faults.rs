@@ -491,9 +491,11 @@ impl World {
 
             let mut is_faulty = false;
             for drive in machine.drives().iter_mut() {
-                drive.disk.clear_faults();
+                if !self.shape().is_crowded {
+                    drive.disk.clear_faults();
+                    drive.disk.set_total_bytes(ROOM_BYTES);
+                }
                 drive.reads_again();
-                self.enlarge(drive);
                 is_faulty |= self.is_faulty(drive);
             }
             if let Some(node) = machine.node() {
@@ -525,8 +527,8 @@ impl World {
     pub(crate) fn repair_late(self: &Arc<Self>) {
         self.retire_removed();
         for machine in self.active_machines() {
-            // also machines that were added since
-            machine.drives().iter().for_each(|drive| self.enlarge(drive));
+            // also machines that were added since, because recovery needs disk space
+            machine.drives().iter().for_each(|drive| drive.disk.set_total_bytes(ROOM_BYTES));
             let is_read_only = machine
                 .node()
                 .is_some_and(|node| node.store().is_some_and(|store| store.is_read_only()));
@@ -537,13 +539,6 @@ impl World {
             {
                 self.repair(&machine);
             }
-        }
-    }
-
-    /// Gives a disk the space that a recovery needs, unless the case is about doing without.
-    fn enlarge(&self, drive: &Drive) {
-        if !self.shape().is_crowded {
-            drive.disk.set_total_bytes(ROOM_BYTES);
         }
     }
 

@@ -140,7 +140,7 @@ impl MediaFile {
         }
     }
 
-    fn is_long(self) -> bool {
+    pub(crate) fn is_long(self) -> bool {
         self.stream("length").permille(LONG_PERMILLE)
     }
 
