@@ -69,6 +69,7 @@ impl Config {
         let paths = [
             &mut self.node.data_dir,
             &mut self.node.marker_dir,
+            &mut self.storage.key_file,
             &mut self.media.ffmpeg,
             &mut self.media.ffprobe,
         ];

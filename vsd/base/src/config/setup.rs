@@ -15,7 +15,7 @@ use vs_core::{
     text::shell_quote_path,
 };
 
-use crate::files::{data_dir_error, write_atomically};
+use crate::files::{data_dir_error, write_secret};
 
 const FILE: &str = "setup.toml";
 const HEADER: &str = "# How this node was last started. Delete this file to forget that.\n";
@@ -24,7 +24,8 @@ const HEADER: &str = "# How this node was last started. Delete this file to forg
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RememberedSetup {
-    /// The configuration file, which commands without `--config` use.
+    /// The configuration file, which commands without `--config` use. One in the data directory has a
+    /// relative path, so that it moves along.
     pub config: Option<PathBuf>,
     /// The value of `storage.dirs`.
     pub chunk_dirs: Vec<PathBuf>,
@@ -75,7 +76,7 @@ impl RememberedSetup {
         }
         toml::to_string(self)
             .map_err(std::io::Error::other)
-            .and_then(|values| write_atomically(data_dir, FILE, &format!("{HEADER}{values}")))
+            .and_then(|values| write_secret(data_dir, FILE, &format!("{HEADER}{values}")))
             .map_err(|error| data_dir_error(data_dir, &error))
     }
 
@@ -86,6 +87,7 @@ impl RememberedSetup {
     /// When the setup is damaged, or the caller is root and the file is another user's.
     pub fn config_of(data_dir: &Path) -> Result<Option<PathBuf>, Failure> {
         let Some(file) = Self::read(data_dir)?.config else { return Ok(None) };
+        let file = data_dir.join(file);
         if geteuid().is_root() && fs::metadata(&file).is_ok_and(|file| file.uid() != 0) {
             let what =
                 format!("the node's configuration {} belongs to another user", file.display());

@@ -171,7 +171,7 @@ pub async fn open_storage_dirs(
     let mut unusable = Vec::new();
     let known_here = registered_dirs(&state.view(), node)?;
     check_none_forgotten(config, &known_here)?;
-    setup::check_nothing_forgotten(config, &known_here)?;
+    setup::check_dirs_not_forgotten(config, &known_here)?;
     let mut claimed = claim_dirs(config, data, &known_here, &mut unusable);
 
     // The ids are placeholders until the cluster, or else this node's state, has given them.
@@ -239,6 +239,9 @@ pub async fn open_storage_dirs(
     if dirs.is_empty() {
         return Err(all_unusable(unusable));
     }
+
+    // This comes second, since an encrypted directory can name the key that it needs.
+    setup::check_key_not_forgotten(config)?;
 
     // Directories that did not open must be missing for the cluster too.
     if dirs.len() < claimed_count {

@@ -9,7 +9,7 @@ use vs_core::{
 use vsd_base::config::{Config, RememberedSetup};
 use vsd_core_state::meta::table::DirRecord;
 use vsd_store::storage::{
-    identity::IDENTITY,
+    identity::{IDENTITY, IS_RETIRED},
     key_file::{LOST_KEY_HINT, key_file},
 };
 
@@ -21,6 +21,9 @@ pub fn remember(config: &Config) -> Result<(), Failure> {
         file.is_file() && !file.starts_with("/dev/fd") && !file.starts_with("/proc")
     });
 
+    let data_dir = absolute(&config.node.data_dir).unwrap_or_default();
+    let file = file.map(|file| file.strip_prefix(data_dir).unwrap_or(&file).to_owned());
+
     let is_all_plain =
         config.chunk_dirs().iter().all(|dir| config.storage.plain_dirs.contains(dir));
     let setup = RememberedSetup {
@@ -31,20 +34,22 @@ pub fn remember(config: &Config) -> Result<(), Failure> {
     setup.write(&config.node.data_dir)
 }
 
-/// Fails if the node would make a default chunk directory in place of its disks, or write plaintext
-/// for want of its key. Its disks may not be mounted, and so cannot tell.
-pub(super) fn check_nothing_forgotten(config: &Config, known: &[DirRecord]) -> Result<(), Failure> {
+/// Fails if the node would make a default chunk directory in place of its disks. Those may not be
+/// mounted, and so cannot tell.
+pub(super) fn check_dirs_not_forgotten(
+    config: &Config,
+    known: &[DirRecord],
+) -> Result<(), Failure> {
     let data_dir = &config.node.data_dir;
-    let setup = RememberedSetup::read(data_dir)?;
-    let setup_file = RememberedSetup::path(data_dir);
     let default_dir = absolute(data_dir).unwrap_or_else(|_| data_dir.clone()).join("chunks");
 
     // Without a setup, as after an upgrade, the metadata has the directories.
-    let last_dirs = if setup_file.exists() {
-        setup.chunk_dirs
+    let mut last_dirs: Vec<_> = if RememberedSetup::path(data_dir).exists() {
+        RememberedSetup::read(data_dir)?.chunk_dirs
     } else {
         known.iter().map(|dir| PathBuf::from(&dir.path)).collect()
     };
+    last_dirs.retain(|dir| !dir.join(IS_RETIRED).exists());
 
     let makes_default_dir = config.storage.dirs.is_empty() && !default_dir.join(IDENTITY).exists();
     if makes_default_dir && !last_dirs.is_empty() && !last_dirs.contains(&default_dir) {
@@ -57,9 +62,15 @@ pub(super) fn check_nothing_forgotten(config: &Config, known: &[DirRecord]) -> R
                 toml::Value::from(dirs)
             )));
     }
+    Ok(())
+}
 
-    if setup.encrypts && key_file(&config.storage).is_none() {
-        let forget = format!("`rm {}`", shell_quote_path(&setup_file));
+/// Fails if the node would write plaintext for want of its key, into directories that have no encrypted
+/// chunks yet.
+pub(super) fn check_key_not_forgotten(config: &Config) -> Result<(), Failure> {
+    let data_dir = &config.node.data_dir;
+    if RememberedSetup::read(data_dir)?.encrypts && key_file(&config.storage).is_none() {
+        let forget = format!("`rm {}`", shell_quote_path(&RememberedSetup::path(data_dir)));
         return Err(Failure::new(
             ErrorCode::Config,
             "this node's encryption key is not configured",
