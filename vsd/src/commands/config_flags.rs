@@ -111,12 +111,22 @@ pub(super) fn with_file_of_only_node(sources: ConfigSources) -> ConfigSources {
 
     let [only] = &NodeMarker::of_this_user()[..] else { return sources };
     let data_dir = Path::new(&only.data_dir);
-    let with_file = ConfigSources {
-        file: RememberedSetup::config_of(data_dir).ok().flatten(),
-        ..sources.clone()
+    let file = match RememberedSetup::config_of(data_dir) {
+        Ok(None) => return sources,
+        remembered => remembered.ok().flatten(),
     };
-    let leads_there = Config::load(&with_file).is_ok_and(|config| config.node.data_dir == data_dir);
-    if leads_there { with_file } else { sources }
+
+    let with_file = ConfigSources { file, ..sources.clone() };
+    match Config::load(&with_file) {
+        Ok(config) if config.node.data_dir == data_dir => with_file,
+        Ok(_) if with_file.file.is_some() => sources,
+        // The file cannot be used. That must be reported, and must not hide the node.
+        _ => {
+            let mut sources = sources;
+            sources.overrides.push(("node.data_dir".to_owned(), only.data_dir.clone()));
+            sources
+        }
+    }
 }
 
 /// Makes the commands in hints repeat the flags of `sources`.

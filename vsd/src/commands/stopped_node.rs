@@ -170,8 +170,8 @@ impl NodeArgs {
     /// Like [`Self::config`], for the node that a plain `vsd start` would start. A remembered file that
     /// cannot be used is left out, since the node must still be found and stopped.
     pub(crate) fn config_of_started(&self) -> Result<Config, Failure> {
-        load_config(&with_file_of_only_node(self.sources())).or_else(|failure| {
-            let mut sources = self.sources();
+        let mut sources = with_file_of_only_node(self.sources());
+        load_config(&sources).or_else(|failure| {
             sources.file.get_or_insert_with(|| "/dev/null".into());
             load_config(&sources).map_err(|_| failure)
         })
