@@ -275,10 +275,6 @@ impl MetaNode {
             });
         }
 
-        if let Some(known) = &known {
-            self.twin_probe().check_move(node, &known.spec.addr, &join.addr).await?;
-        }
-
         let readmitted = match known {
             // a node that never left only reports its address
             Some(known) if !is_older && known.spec.addr == join.addr => return Ok(node),
@@ -287,8 +283,13 @@ impl MetaNode {
             {
                 Err(Reason::NodeInIncarnation { node, incarnation: me.incarnation }.into())
             }
-            _ => {
+            known => {
                 let key = key_of(join)?;
+
+                // The log itself refuses a node of an older incarnation that has rejoined with another key.
+                if let Some(known) = known.filter(|it| !is_older || it.readmit_key == Some(key)) {
+                    self.twin_probe().check_move(node, &known.spec.addr, &join.addr).await?;
+                }
                 let key = is_older.then_some(key);
                 let readmit = Command::NodeReadmit { node, addr: join.addr.clone(), key };
                 self.proposals.propose(CommandOrigin::Node, readmit).await?.into_result()
