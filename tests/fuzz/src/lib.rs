@@ -5,6 +5,7 @@ mod discs;
 mod journal;
 pub mod manifests;
 mod mp4;
+mod original_cut;
 mod rtmp;
 mod sample_table;
 mod texts;
@@ -32,6 +33,7 @@ impl Parser {
             "manifest-part" => manifests::accepts_part,
             "mp4" => mp4::accepts,
             "object-key" => texts::accepts_object_key,
+            "original-cut" => original_cut::accepts,
             "recipe" => manifests::accepts_recipe,
             "rtmp" => rtmp::accepts,
             "sample-table" => sample_table::accepts,

@@ -38,7 +38,7 @@ fn upload_lesson(tools: &Tools) -> (String, PathBuf) {
 }
 
 /// The MD5 of each picture, as it is decoded.
-fn pictures(file: &Path) -> Vec<String> {
+pub(super) fn pictures(file: &Path) -> Vec<String> {
     let args = ["-map", "0:v", "-vsync", "passthrough", "-f", "framemd5", "-"];
     let listed =
         run(bare("ffmpeg").args(["-nostdin", "-v", "error", "-i"]).arg(file).args(args)).ok().out();

@@ -9,4 +9,5 @@ mod home_videos;
 mod import;
 mod machine_faults;
 mod names;
+mod original_cuts;
 mod video;

@@ -23,19 +23,19 @@ const PICTURE_US: u64 = 100_000;
 const AUDIO_FRAME_US: u64 = 20_000;
 const SECONDS: u64 = 6;
 /// The order in which the ten pictures of each second are decoded.
-const CLOSED_GOP: [u64; 10] = [0, 3, 1, 2, 6, 4, 5, 9, 7, 8];
-const OPEN_GOP: [u64; 10] = [2, 0, 1, 5, 3, 4, 8, 6, 7, 9];
+pub(super) const CLOSED_GOP: [u64; 10] = [0, 3, 1, 2, 6, 4, 5, 9, 7, 8];
+pub(super) const OPEN_GOP: [u64; 10] = [2, 0, 1, 5, 3, 4, 8, 6, 7, 9];
 /// Makes the first byte of a frame of Opus say that it lasts 20 ms.
 const OPUS_20_MS: u8 = 0xf8;
 
 /// Six seconds with a keyframe in each. Every frame has its own time as its data.
-struct Video {
+pub(super) struct Video {
     presentation: Presentation,
     fragments: [Bytes; 2],
 }
 
 impl Video {
-    fn new(order: [u64; 10]) -> Self {
+    pub(super) fn new(order: [u64; 10]) -> Self {
         let pictures = |second: u64| {
             let picture = |(nth, shown): (u64, u64)| Frame {
                 kind: if nth == 0 { FrameKind::Key } else { FrameKind::Delta },
@@ -69,12 +69,12 @@ impl Video {
         }
     }
 
-    fn plan(&self, from_ms: u64, to_ms: u64) -> Result<ClipPlan, Failure> {
+    pub(super) fn plan(&self, from_ms: u64, to_ms: u64) -> Result<ClipPlan, Failure> {
         ClipPlan::new(&self.presentation, from_ms * 1_000, Some(to_ms * 1_000))
     }
 
-    /// The times of the pictures and of the audio in the file of a plan, and its header.
-    fn cut(&self, plan: &ClipPlan) -> ([Vec<u64>; 2], Vec<u8>) {
+    /// The times of the pictures and of the audio in the file of a plan, and that file.
+    pub(super) fn cut(&self, plan: &ClipPlan) -> ([Vec<u64>; 2], Vec<u8>) {
         let mut reader = ClipReader::new(plan, |planned| {
             let all = &self.fragments[usize::from(planned.track.kind == TrackKind::Audio)];
             let [start, end] = [planned.bytes.start, planned.bytes.end]
@@ -90,6 +90,7 @@ impl Video {
 
         let mut movie = Movie::new(plan).expect("valid");
         let mut times_us = [Vec::new(), Vec::new()];
+        let mut data = Vec::new();
         while let Some(run) = block_on(reader.next_run()).expect("valid") {
             movie.add(&run).expect("valid");
             let times = run
@@ -97,8 +98,9 @@ impl Video {
                 .iter()
                 .map(|it| u64::from_be_bytes(*it.data.last_chunk().expect("valid")));
             times_us[run.track].extend(times);
+            run.frames.iter().for_each(|frame| data.extend_from_slice(&frame.data));
         }
-        (times_us, movie.header(b"mark").expect("valid"))
+        (times_us, [movie.header(b"mark").expect("valid"), data].concat())
     }
 }
 
@@ -163,12 +165,12 @@ fn marks_that_give_no_clip_are_refused_with_what_helps() {
 #[test]
 fn the_leading_pictures_of_an_open_gop_are_left_out_and_the_picture_begins_late() {
     let video = Video::new(OPEN_GOP);
-    let ([pictures, audio], header) = video.cut(&video.plan(2_000, 4_000).expect("valid"));
+    let ([pictures, audio], file) = video.cut(&video.plan(2_000, 4_000).expect("valid"));
 
     assert_eq!((pictures.iter().min(), pictures.len()), (Some(&2_200_000), 18));
     assert_eq!((audio.first(), audio.len()), (Some(&2_000_000), 100));
 
-    let elst = [b"moov", b"trak", b"edts", b"elst"].into_iter().try_fold(&header[..], find);
+    let elst = [b"moov", b"trak", b"edts", b"elst"].into_iter().try_fold(&file[..], find);
     assert_eq!(elst.map(|edits| &edits[8..16]), Some(&200_000u64.to_be_bytes()[..]));
 }
 
