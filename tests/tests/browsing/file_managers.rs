@@ -104,6 +104,39 @@ fn an_empty_file_goes_when_its_content_is_refused() {
 }
 
 #[test]
+fn an_unlock_fails_if_the_put_under_its_lock_was_refused() {
+    let node = Node::start(&[]);
+    let copy = |content: &[u8]| {
+        let lock = ask(&node, "LOCK", "Lake.mp4", &[], LOCK);
+        let token = lock.header("lock-token").expect("it is granted");
+        let put = ask(&node, "PUT", "Lake.mp4", &[("if", &format!("({token})"))], content);
+        let unlock = ask(&node, "UNLOCK", "Lake.mp4", &[("lock-token", token)], &[]);
+        (put.status, unlock.status)
+    };
+
+    assert_eq!(copy(&[]), (204, 204));
+    assert_eq!(copy(&clip(&node)), (204, 204));
+    assert!(matches!(copy(&[]), (400.., 403)), "an empty file does not replace a video");
+    assert_eq!(copy(&clip(&node)), (204, 204));
+}
+
+#[test]
+fn an_unlock_after_a_restart_fails_unless_the_file_is_there() {
+    let mut node = Node::start(&[]);
+    let locks = ["Lost.mp4", "Stored.mp4"].map(|path| (path, ask(&node, "LOCK", path, &[], LOCK)));
+    assert_eq!(status(&node, "PUT", "Stored.mp4", &clip(&node)), 204);
+
+    node.kill();
+    node.restart();
+
+    let statuses = locks.map(|(path, lock)| {
+        let token = lock.header("lock-token").expect("it is granted");
+        ask(&node, "UNLOCK", path, &[("lock-token", token)], &[]).status
+    });
+    assert_eq!(statuses, [403, 204]);
+}
+
+#[test]
 fn content_that_is_announced_and_missing_is_an_error() {
     let node = Node::start(&[]);
     let url = format!("http://{}/dav/Lake.mp4", node.addr());

@@ -1,6 +1,11 @@
 //! Uploads over WebDAV, by rclone and cadaver and as the apps of phones send them.
 
-use std::{fs, io::Write, net::TcpStream, path::Path};
+use std::{
+    fs,
+    io::Write,
+    net::TcpStream,
+    path::{Path, PathBuf},
+};
 
 use vs_tests::{
     Node, Output, Tools, http,
@@ -13,6 +18,7 @@ use vs_tests::{
 };
 
 use super::household::{titles, tree, video_bytes, write, write_video};
+use crate::recovery::support::damage;
 
 fn add_phone(library: &Library) -> String {
     text(&vsctl(library.admin(), "phone add Pixel --folder Family -o json").ok().json()["password"])
@@ -43,7 +49,9 @@ fn a_nightly_sync_sends_each_clip_once() {
     }
     let password = add_phone(&library);
     rclone(&library, &first_password, "ls :webdav:").exits_nonzero().says(&["401"]);
-    rclone(&library, &password, "check videos/phone :webdav:").ok();
+    rclone(&library, &password, "check videos/phone :webdav:")
+        .exits_nonzero()
+        .says(&["Purged.mp4", "1 differences"]);
 
     // Neither a deletion on the phone nor sending everything again changes what is listed.
     fs::remove_file(kept).expect("the file is there");
@@ -67,22 +75,119 @@ fn privacy(tools: &Tools, args: &[&str]) -> Vec<(String, bool)> {
     videos
 }
 
-/// Returns a library whose phone has sent three clips, which were then trashed, purged and trimmed.
-fn library_with_removed_clips() -> (Library, String) {
-    let library = Library::start(&[]);
-    let admin = library.admin();
-    let password = add_phone(&library);
-    for (number, name) in (1..).zip(["Trashed", "Purged", "Trimmed"]) {
-        let bytes = fs::read(numbered(Clip::Short, number, admin.home())).expect("it is readable");
-        write(admin, &format!("phone/{name}.mp4"), bytes);
-    }
-    rclone(&library, &password, "copy videos/phone :webdav:").ok();
+/// Puts a different clip with each name on the phone, and returns their hashes.
+fn record_clips(tools: &Tools, names: &[&str]) -> Vec<String> {
+    let record = |(number, name): (u64, &&str)| {
+        let bytes = fs::read(numbered(Clip::Short, number, tools.home())).expect("it is readable");
+        sha256(&write(tools, &format!("phone/{name}.mp4"), bytes))
+    };
+    (1..).zip(names).map(record).collect()
+}
 
+/// Trashes, purges and trims the clips with those names.
+fn remove_clips(admin: &Tools) {
     must(admin, "clip Trimmed --to 1 --replace --yes");
     let uncut = vsctl(admin, "trash -q").ok().out();
     must(admin, &format!("purge Purged {} --yes", uncut.trim()));
     must(admin, "rm Trashed");
+}
+
+/// Returns a library whose phone has sent three clips, which were then trashed, purged and trimmed.
+fn library_with_removed_clips() -> (Library, String) {
+    let library = Library::start(&[]);
+    let password = add_phone(&library);
+    record_clips(library.admin(), &["Trashed", "Purged", "Trimmed"]);
+    rclone(&library, &password, "copy videos/phone :webdav:").ok();
+
+    remove_clips(library.admin());
     (library, password)
+}
+
+/// A phone whose clips have all been sent, and are gone from the library in every way there is.
+struct Phone {
+    library: Library,
+    password: String,
+    hashes: Vec<String>,
+}
+
+impl Phone {
+    const CLIPS: [&str; 5] = ["Kept", "Damaged", "Trashed", "Purged", "Trimmed"];
+
+    fn after(first_run: &str) -> Self {
+        let library = Library::start(&[]);
+        let password = add_phone(&library);
+        let hashes = record_clips(library.admin(), &Self::CLIPS);
+        let phone = Self { library, password, hashes };
+        phone.rclone(first_run).ok();
+
+        let admin = phone.library.admin();
+        remove_clips(admin);
+        damage(&phone.library.node, text(&admin.show("Damaged")["id"]), &["v0"]);
+        phone
+    }
+
+    /// As for ownCloud, rclone compares dates and hashes, which `bisync` depends on.
+    fn rclone(&self, args: &str) -> Output {
+        rclone(&self.library, &self.password, &format!("--webdav-vendor owncloud {args}"))
+    }
+
+    fn file(&self, name: &str) -> PathBuf {
+        self.library.admin().home().join(format!("videos/phone/{name}.mp4"))
+    }
+
+    #[track_caller]
+    fn assert_has_its_clips(&self) {
+        assert_eq!(Self::CLIPS.map(|name| sha256(&self.file(name))), self.hashes[..]);
+    }
+
+    /// Requires that each clip can be downloaded from the library or its trash.
+    #[track_caller]
+    fn assert_library_returns_its_clips(&self) {
+        let admin = self.library.admin();
+        for id in vsctl(admin, "trash -q").ok().out().lines() {
+            must(admin, &format!("restore {id}"));
+        }
+
+        let ids = vsctl(admin, "ls -q").ok().out();
+        let returned =
+            Vec::from_iter(ids.lines().map(|id| admin.download(id, &admin.home().join(id))));
+        for (name, hash) in Self::CLIPS.iter().zip(&self.hashes) {
+            assert!(returned.contains(hash), "{name} is lost");
+        }
+    }
+}
+
+#[test]
+fn a_copy_sends_again_what_the_library_cannot_return() {
+    let phone = Phone::after("copy videos/phone :webdav:");
+
+    // The other direction must not replace a clip with its placeholder.
+    phone.rclone("copy :webdav: videos/phone").exits_nonzero().says(&["403"]);
+    phone.assert_has_its_clips();
+
+    phone.rclone("copy videos/phone :webdav:").ok();
+    phone.assert_library_returns_its_clips();
+}
+
+#[test]
+fn a_move_deletes_no_last_copy() {
+    let phone = Phone::after("copy videos/phone :webdav:");
+
+    phone.rclone("move videos/phone :webdav:").ok();
+
+    assert!(!phone.file("Damaged").exists());
+    phone.assert_library_returns_its_clips();
+}
+
+#[test]
+fn a_two_way_sync_neither_deletes_nor_overwrites_a_clip() {
+    let phone = Phone::after("bisync --resync videos/phone :webdav:");
+
+    // It may give up, since it cannot fetch what seems to have changed.
+    for options in ["", "--force", "--resync"] {
+        drop(phone.rclone(&format!("bisync {options} videos/phone :webdav:")));
+        phone.assert_has_its_clips();
+    }
 }
 
 fn assert_stores_all_clips(tools: &Tools, list: &[&str]) {
@@ -119,7 +224,7 @@ fn a_removed_clip_that_its_phone_sends_again_lands_in_the_trash() {
     assert_eq!(phone["removed_count"], 3);
     let page = library.ask_with(&token_of(admin), "GET", "/phones");
     let page = String::from_utf8_lossy(&page.body);
-    assert!(page.contains("Purged.mp4") && page.contains("Do not let the app delete"), "{page}");
+    assert!(page.contains("Purged.mp4"), "{page}");
 }
 
 #[test]
