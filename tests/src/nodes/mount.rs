@@ -82,6 +82,14 @@ impl Mount {
         (bytes(disk.blocks() - disk.blocks_free()), bytes(disk.blocks()))
     }
 
+    /// Drops all that has not reached the [loop device](Self::on_loop_device), as a power cut does.
+    /// No process may use the file system.
+    pub fn cut_power(&self) {
+        let script = r#"cp --sparse=always "$0.img" "$0.cut" && umount "$0" &&
+            mv "$0.cut" "$0.img" && mount -o loop "$0.img" "$0""#;
+        program::run(program::bare("sh").args(["-c", script]).arg(&self.0)).ok();
+    }
+
     /// Remounts with this option: `ro` or `rw`.
     pub fn remount(&self, option: &str) {
         let mut command = program::bare("mount");

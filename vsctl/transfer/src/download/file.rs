@@ -1,10 +1,10 @@
 //! Writes a track to a file or to standard output.
 //!
 //! The bytes go to `DEST.part`, which is renamed to DEST once it is verified and synced, so DEST is
-//! complete or missing. Success follows the sync of its folder. A derived original is [verified by its chunks](super::parallel), and any
-//! other track by its SHA-256. The fetched chunks themselves are hashed only to find a wrong one
-//! after that check has failed. A pipe cannot take bytes back, so there each is hashed before it is
-//! written.
+//! complete or missing. Success follows the sync of its folder. A derived original is
+//! [verified by its chunks](super::parallel), and any other track by its SHA-256. The fetched chunks
+//! themselves are hashed only to find a wrong one after that check has failed. A pipe cannot take
+//! bytes back, so there each is hashed before it is written.
 
 use std::{
     fs, io,
