@@ -271,3 +271,25 @@ fn neither_a_trusted_site_nor_the_port_without_tls_administers() {
         assert_eq!(refusals(route), [true; 3], "{route}");
     }
 }
+
+#[test]
+fn a_drain_or_a_removal_that_leaves_single_copies_needs_a_confirmation() {
+    let cluster = Cluster::start(2, &[]);
+    let api = Api::of(&cluster);
+    let tools = cluster.tools(0);
+    let _ = Video::store(tools, &Clip::Tiny.path(), &[]);
+    vsctl(tools, "rebalance pause").ok();
+
+    api.expect(409, "POST /nodes/n2/drain");
+    api.expect(409, "DELETE /nodes/n2");
+    vsctl(tools, "node drain n2").fails(12, "VS-E1201");
+    assert_eq!(cluster.state("n2", 0).as_deref(), Some("up"));
+
+    // A retry is no way around it.
+    let drained = api.expect(200, "POST /nodes/n2/drain?accept_single_copy=true");
+    let job = text(&drained["job"]);
+    api.expect(200, &format!("POST /jobs/{job}/cancel"));
+    api.expect(409, &format!("POST /jobs/{job}/retry"));
+
+    api.expect(200, "DELETE /nodes/n2?accept_single_copy=true");
+}

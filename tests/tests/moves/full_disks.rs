@@ -15,7 +15,7 @@ use tempfile::TempDir;
 use vs_core::id::Epoch;
 use vs_tests::{
     Cluster, Mount, Node, Tools,
-    line::text,
+    line::{must, text, vsctl},
     load::{StopOnDrop, await_progress, repeat},
     media::{Clip, numbered, repeated_numbered},
     storage::{
@@ -471,5 +471,35 @@ fn a_full_cluster_refuses_uploads_until_videos_are_purged() {
     await_collected(&cluster, &tools);
     library.assert_all_read();
     cluster.assert_raft_safety();
+    drop(cluster);
+}
+
+#[test]
+fn on_a_full_disk_a_change_that_frees_space_goes_on_and_another_says_why_it_waits() {
+    let Some(disks) = Disks::new(&[256; 3]) else { return };
+    let (cluster, tools) = disks.start(3);
+    let video = Video::store(&tools, &Clip::Standard.path(), &["--redundancy", REPLICATED.0]);
+    let await_scheme = |scheme: &str| {
+        poll_slowly(scheme, || (video.scheme(&tools) == scheme).then_some(()));
+    };
+
+    let (used, total) = disks.mounts[1].space();
+    let ballast = disks.mounts[1].path().join("ballast");
+    tools.shell(&format!("fallocate -l {} {}", total * 96 / 100 - used, ballast.display())).ok();
+    disks.await_reported(&cluster);
+
+    must(&tools, &format!("redundancy set {} erasure:2+1 --yes", video.id));
+    await_scheme("erasure(2+1)");
+
+    let why = "n2 is 9";
+    vsctl(&tools, &format!("redundancy set {} replicate:3 --yes", video.id)).ok().says(&[why]);
+    poll_slowly("the job to say why", || vsctl(&tools, "job ls").out().contains(why).then_some(()));
+    vsctl(&tools, "status").ok().says(&["the redundancy change of 1 video is waiting", why]);
+    assert_eq!(video.scheme(&tools), "erasure(2+1)");
+
+    fs::remove_file(ballast).expect("it is removed");
+    await_scheme("replicate(3)");
+    poll_slowly("the job to end", || (!vsctl(&tools, "job ls").out().contains(why)).then_some(()));
+    video.assert_downloads(&tools, &[]);
     drop(cluster);
 }

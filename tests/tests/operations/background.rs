@@ -4,7 +4,7 @@ use std::{fs, net::TcpListener, os::unix::fs::PermissionsExt};
 
 use tempfile::TempDir;
 use vs_tests::{
-    Tools,
+    Mount, Tools,
     claim::free_port,
     media::Clip,
     program::{self, Output},
@@ -79,9 +79,78 @@ fn a_node_comes_back_on_the_addresses_that_it_was_given() {
     let taken_addr = taken.local_addr().expect("it has an address");
     machine.run(&format!("vsd start --listen {taken_addr}")).exits(6).says(&["cannot listen"]);
 
-    machine.run("vsd start --zone attic").ok().says(&[&addr, "only addresses are remembered"]);
+    machine.run("vsd start --zone attic").ok().says(&[&addr, "are remembered"]);
     machine.run("vsd status").ok().says(&["n1 is running", &addr, "vsd.log"]);
     machine.run("vsd stop").ok().says(&["vsd start --set node.zone=attic"]);
+}
+
+/// Returns a machine with `vsd.toml`, whose node keeps encrypted chunks in `disk/videos`, and its address.
+fn machine_with_configuration(data_dir: &str) -> (Machine, String) {
+    let machine = Machine::new();
+    let addr = format!("127.0.0.1:{}", free_port());
+    let text = format!(
+        "[node]\n{data_dir}\nlisten = '{addr}'\n\
+         [storage]\ndirs = ['~/disk/videos']\nkey_file = '~/chunks.key'\n"
+    );
+    fs::write(machine.tools.home().join("vsd.toml"), text).expect("it is written");
+    machine.run("mkdir disk && vsd new-key chunks.key").ok();
+    (machine, addr)
+}
+
+#[test]
+fn a_plain_start_uses_the_configuration_that_the_node_was_given() {
+    for data_dir in ["", "data_dir = '~/elsewhere'"] {
+        let (machine, addr) = machine_with_configuration(data_dir);
+        machine.run("mkdir disk/videos && vsd init --config vsd.toml").ok();
+
+        machine.run("cd / && vsd start").ok();
+        machine.run(&format!("vsctl -e {addr} upload {}", Clip::Tiny.path().display())).ok();
+
+        let chunk_dirs = machine.run("find . -name dir.toml -printf '%h\\n'").ok().out();
+        assert_eq!(chunk_dirs, "./disk/videos\n");
+
+        // Without its file, the node can still be stopped, and is not taken for a new one.
+        machine.run("mv vsd.toml moved.toml && vsd stop").ok().says(&["stopped n1"]);
+        machine.run("vsd start").fails(3, "VS-E0301").says(&["vsd.toml", "last started with it"]);
+    }
+}
+
+#[test]
+fn a_node_starts_neither_without_its_disks_nor_without_its_key() {
+    let (machine, _) = machine_with_configuration("");
+    machine.run("mkdir disk/videos && vsd init --config vsd.toml").ok();
+    let bare = format!("vsd start --config /dev/null --listen 127.0.0.1:{}", free_port());
+
+    machine.run(&bare).exits_nonzero().says(&["disks are not in storage.dirs", "disk/videos"]);
+    machine.run("test -e data/v-stack/vsd/chunks").exits(1);
+
+    let without_key = format!("{bare} --set storage.dirs=$HOME/disk/videos");
+    machine.run(&without_key).exits_nonzero().says(&["encryption key is not configured"]);
+
+    machine.run("vsd start").ok();
+}
+
+#[test]
+fn init_creates_a_chunk_directory_on_a_disk_of_its_own() {
+    let (machine, _) = machine_with_configuration("");
+    let Some(_disk) = Mount::new(&machine.tools.home().join("disk"), "64m") else { return };
+
+    machine.run("vsd init --config vsd.toml && test -d disk/videos").ok();
+}
+
+#[test]
+fn init_asks_before_it_creates_a_chunk_directory_on_the_disk_of_the_system() {
+    let (machine, _) = machine_with_configuration("");
+    let init = |answer: &[u8]| {
+        let line = format!("{} init --config vsd.toml", program::path("vsd").display());
+        program::run_with(&mut machine.tools.terminal(&line), answer)
+    };
+
+    init(b"n\n").exits_nonzero().says(&["its own may not be mounted"]);
+    machine.run("test -e disk/videos || test -e data/v-stack/vsd/node.toml").exits(1);
+
+    init(b"y\n").ok();
+    machine.run("test -d disk/videos").ok();
 }
 
 #[test]

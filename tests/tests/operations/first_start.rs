@@ -154,6 +154,24 @@ fn root_leaves_no_files_of_its_own_to_the_service() {
 }
 
 #[test]
+fn root_leaves_no_files_of_its_own_in_the_backup_or_the_configuration_of_a_user() {
+    if !nix::unistd::geteuid().is_root() {
+        return skip("not run as root");
+    }
+
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let _ = tools.upload(&Clip::Tiny.path(), &[]);
+    tools.shell("mkdir theirs && chown nobody theirs").ok();
+
+    tools.vsctl(&["backup", "create", "theirs/backup"]).ok();
+    tools.shell("XDG_CONFIG_HOME=$HOME/theirs/config vsctl config set timeout 7s").ok();
+
+    tools.shell("grep -rq 7s theirs/config").ok();
+    assert_eq!(tools.shell("find theirs ! -user nobody").ok().out(), "");
+}
+
+#[test]
 fn systemd_is_asked_to_wait_for_a_node_that_joins() {
     let mut node = Node::start(&[]);
     node.wipe();

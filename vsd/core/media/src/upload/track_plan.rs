@@ -542,6 +542,25 @@ mod tests {
     }
 
     #[test]
+    fn streams_beyond_the_limit_are_named() {
+        let audio = |index: usize| {
+            serde_json::json!({
+                "index": index, "codec_type": "audio", "codec_name": "aac",
+                "sample_rate": "48000", "channels": 2,
+            })
+        };
+        let last_note = |count: usize| {
+            let probe = serde_json::json!({ "streams": Vec::from_iter((0..count).map(audio)) });
+            let mut plan = plan_media(probe.to_string().as_bytes()).expect("playable");
+            assert_eq!(plan.source.streams.len(), SOURCE_STREAMS_MAX);
+            plan.source.streams.pop().and_then(|stream| stream.note).unwrap_or_default()
+        };
+
+        assert!(last_note(230).contains("streams 199 to 229 exceed the limit of 200 streams"));
+        assert!(!last_note(200).contains(BEYOND_LIMIT));
+    }
+
+    #[test]
     fn a_file_with_nothing_to_play_is_rejected_with_the_reasons() {
         for bad in
             ["{}", "", r#"{"streams":[{"index":0,"codec_type":"data","codec_name":"bin_data"}]}"#]
