@@ -69,15 +69,18 @@ impl Config {
         let paths = [
             &mut self.node.data_dir,
             &mut self.node.marker_dir,
-            &mut self.storage.key_file,
             &mut self.media.ffmpeg,
             &mut self.media.ffprobe,
         ];
-        let StorageConfig { dirs, plain_dirs, ssd_dirs, hdd_dirs, drain_dirs, .. } =
+        let StorageConfig { dirs, plain_dirs, ssd_dirs, hdd_dirs, drain_dirs, key_file, .. } =
             &mut self.storage;
         let chunk_dirs = [dirs, plain_dirs, ssd_dirs, hdd_dirs, drain_dirs].into_iter().flatten();
 
-        for path in paths.into_iter().chain(chunk_dirs).chain(named.iter_mut().map(|(dir, _)| dir))
+        for path in paths
+            .into_iter()
+            .chain([key_file])
+            .chain(chunk_dirs)
+            .chain(named.iter_mut().map(|(dir, _)| dir))
         {
             // earlier builds made a folder named `~`, and a library in it stays in use
             if let Ok(below) = path.strip_prefix("~")
