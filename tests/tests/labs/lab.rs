@@ -78,7 +78,7 @@ fn assert_promises_hold(runs: &[&str]) {
             "4",
             "-o",
             "json",
-            "--mend-max",
+            "--recovery-max",
             PAUSE_MAX,
         ];
         dev.tools().vsctl(&[&common, &["--pause-max", PAUSE_MAX][..], more].concat())
@@ -123,7 +123,7 @@ fn promises_hold_for_minutes_with_faults_of_two_nodes_at_a_time() {
 fn a_fault_that_cannot_be_injected_breaks_no_promise() {
     let dev = Dev::start(3);
     let args = ["lab", "chaos", "--faults", "crash", "--seconds", "60", "-o", "json"];
-    let limits = ["--pause-max", PAUSE_MAX, "--mend-max", PAUSE_MAX];
+    let limits = ["--pause-max", PAUSE_MAX, "--recovery-max", PAUSE_MAX];
     let lab = program::start(dev.tools().command("vsctl").args(args).args(limits), None);
     wait_for("its first video", || dev.tools().ls(&[]).pop());
 

@@ -79,14 +79,14 @@ pub struct ChaosArgs {
                   slow-disk, full-disk, read-error, memory, corrupt]")]
     faults: Vec<FaultKind>,
     /// The MP4 file to upload copies of [default: one made with ffmpeg]
-    #[arg(long, alias = "film", value_name = "FILE")]
+    #[arg(long, value_name = "FILE")]
     #[arg(value_hint = ValueHint::FilePath)]
     video: Option<PathBuf>,
     /// Longest acceptable stall of reads and writes
     #[arg(long, value_name = "TIME", default_value = PAUSE_MAX, value_parser = duration)]
     pause_max: Duration,
     /// Longest acceptable recovery after a fault
-    #[arg(long, alias = "mend-max", value_name = "TIME", default_value = RECOVERY_MAX)]
+    #[arg(long, value_name = "TIME", default_value = RECOVERY_MAX)]
     #[arg(value_parser = duration)]
     recovery_max: Duration,
     /// Allow clusters not started by `vsd dev`; they get load but no faults

@@ -43,7 +43,7 @@ pub struct FailoverArgs {
     #[arg(value_parser = clap::value_parser!(u16).range(1..=1_000))]
     times: u16,
     /// How to take the leader down
-    #[arg(long, alias = "blow", value_name = "HOW")]
+    #[arg(long, value_name = "HOW")]
     #[arg(value_enum, default_value_t = LeaderFault::Kill)]
     fault: LeaderFault,
     /// Longest acceptable stall of reads and writes

@@ -66,9 +66,6 @@ pub(crate) struct CompletionsArgs {
     /// The shell to generate a script for
     #[arg(value_enum)]
     shell: Shell,
-    /// Ignored; accepted for compatibility with earlier releases
-    #[arg(long = "dynamic", hide = true)]
-    _dynamic: bool,
 }
 
 /// Write the manual pages into a folder

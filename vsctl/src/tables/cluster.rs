@@ -82,7 +82,7 @@ pub(crate) static MEMBERSHIPS: Schema = Schema {
     columns: &[
         Column::text("id", "NODE"),
         Column::text("addr", "ADDR"),
-        Column::custom("voter", "RAFT ROLE", show_raft_role).alias("MEMBER"),
+        Column::custom("voter", "RAFT ROLE", show_raft_role),
         Column::text("state", "STATE").essential(),
         Column::custom("roles", "ROLES", |member, _| comma_separated(member, "roles")).minor(),
         Column::text("zone", "ZONE"),
@@ -110,7 +110,7 @@ pub(crate) static SNAPSHOTS: Schema = Schema {
         Column::text("node", "NODE"),
         Column::number("index", "INDEX"),
         Column::bytes("bytes", "SIZE"),
-        Column::text("why", "ERROR").essential().elastic().alias("WHY NOT"),
+        Column::text("why", "ERROR").essential().elastic(),
     ],
 };
 
@@ -140,7 +140,7 @@ pub(crate) static REPLICAS: Schema = Schema {
         Column::custom("chain", "CHAIN", |replica, style| show_digest(replica, "chain", style)),
         Column::custom("state", "STATE", |replica, style| show_digest(replica, "state", style))
             .essential(),
-        Column::text("why", "ERROR").essential().elastic().alias("WHY NOT"),
+        Column::text("why", "ERROR").essential().elastic(),
     ],
 };
 

@@ -63,7 +63,7 @@ pub(crate) static JOB_EVENTS: Schema = Schema {
     keys: keys::<JobEventRow>,
     columns: &[
         Column::time("at", "WHEN"),
-        Column::text("text", "DESCRIPTION").essential().elastic().alias("WHAT"),
+        Column::text("text", "DESCRIPTION").essential().elastic(),
     ],
 };
 

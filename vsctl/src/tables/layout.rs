@@ -242,9 +242,9 @@ pub(crate) static CHUNK_LOCATIONS: Schema = Schema {
         Column::custom("places", "ASSIGNED TO", |chunk, _| {
             joined(&chunk["places"], human::display_value)
         }),
-        Column::custom("displaced", "HANDOFFS", show_handoffs).minor().alias("STAND-INS"),
+        Column::custom("displaced", "HANDOFFS", show_handoffs).minor(),
         Column::custom("newer", "NEWER LAYOUT", show_newer_layouts).minor(),
-        Column::custom("holders", "FOUND ON", show_holders).essential().alias("HELD BY"),
+        Column::custom("holders", "FOUND ON", show_holders).essential(),
     ],
 };
 

@@ -37,12 +37,9 @@ impl Schema {
         }
     }
 
-    /// Finds a column by its key, its heading or its alias.
+    /// Finds a column by its key or its heading.
     pub fn column(&self, name: &str) -> Option<&'static Column> {
-        let is_it = |heading: &str| heading.eq_ignore_ascii_case(name);
-        self.columns.iter().find(|column| {
-            column.key == name || is_it(column.heading) || column.alias.is_some_and(is_it)
-        })
+        self.columns.iter().find(|it| it.key == name || it.heading.eq_ignore_ascii_case(name))
     }
 
     /// The keys that `--columns` asks for, or all.
@@ -61,8 +58,6 @@ impl Schema {
 pub struct Column {
     pub key: &'static str,
     pub heading: &'static str,
-    /// An earlier heading, which `--columns` still takes.
-    alias: Option<&'static str>,
     /// Shown only with `-o wide`, or when asked for by name.
     pub(crate) is_wide: bool,
     pub(crate) is_right: bool,
@@ -87,7 +82,6 @@ impl Column {
         Self {
             key,
             heading,
-            alias: None,
             is_wide: false,
             is_right,
             importance: Importance::Normal,
@@ -133,11 +127,6 @@ impl Column {
     /// Shows the column only with `-o wide`, or when it is asked for by name.
     pub const fn wide(self) -> Self {
         Self { is_wide: true, ..self }
-    }
-
-    /// Adds another heading that `--columns` accepts.
-    pub const fn alias(self, heading: &'static str) -> Self {
-        Self { alias: Some(heading), ..self }
     }
 
     /// Keeps the column in any terminal, as the first one always is.
