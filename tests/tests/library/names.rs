@@ -167,8 +167,12 @@ fn completion_offers_safe_titles_and_nothing_without_a_server() {
     let video = node.tools().upload(&Clip::Short.path(), &["--title", "Big\u{1b}[2J Buck"]);
     let complete = |tools: &Tools| {
         let mut command = tools.command("vsctl");
-        program::run(command.env("COMPLETE", "fish").args(["--", "vsctl", "show", &video.id[..2]]))
-            .ok()
+        program::run(
+            command
+                .env("VS_COMPLETE", "fish")
+                .args(["--complete", &format!("vsctl show {:.2}", video.id)]),
+        )
+        .ok()
     };
     // a completion gives up on a server that is slow
     let completions = wait_for("a completion", || {

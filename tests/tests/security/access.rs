@@ -485,7 +485,9 @@ fn completion_asks_with_the_token_of_the_context() {
     // A completion gives up on a server that is slow.
     wait_for("a completion", || {
         let mut command = admin.command("vsctl");
-        command.env("COMPLETE", "fish").args(["--", "vsctl", "show", &video.id[..2]]);
+        command
+            .env("VS_COMPLETE", "fish")
+            .args(["--complete", &format!("vsctl show {:.2}", video.id)]);
         program::run(&mut command).out().contains(&video.id[..8]).then_some(())
     });
 }

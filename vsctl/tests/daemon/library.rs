@@ -261,8 +261,8 @@ async fn a_pipe_that_is_closed_early_is_no_error() {
 async fn completion_offers_ids_and_is_silent_offline() {
     let fake = library().await;
     let complete = async |endpoint: &str, words: &[&str]| {
-        let mut command = vsctl(fake.home.path(), &["--"]);
-        command.args(words).env("COMPLETE", "fish").env("VSCTL_ENDPOINT", endpoint);
+        let mut command = vsctl(fake.home.path(), &["--complete"]);
+        command.arg(words.join(" ")).env("VS_COMPLETE", "fish").env("VSCTL_ENDPOINT", endpoint);
         let started = std::time::Instant::now();
         (run_command(command).await, started.elapsed())
     };
@@ -271,7 +271,7 @@ async fn completion_offers_ids_and_is_silent_offline() {
     let mut tries = 0..10;
     let found = loop {
         let (found, _) = complete(&fake.addr, &["vsctl", "show", "8f3c"]).await;
-        if !found.stdout.trim().is_empty() || tries.next().is_none() {
+        if found.stdout.trim() != "values" || tries.next().is_none() {
             break found;
         }
     };
@@ -285,6 +285,6 @@ async fn completion_offers_ids_and_is_silent_offline() {
         &["vsctl", "show", "8f3c"],
     )
     .await;
-    assert_eq!((nothing.stdout.trim(), nothing.stderr.as_str()), ("", ""));
+    assert_eq!((nothing.stdout.trim(), nothing.stderr.as_str()), ("values", ""));
     assert!(took < std::time::Duration::from_secs(2), "{took:?}");
 }

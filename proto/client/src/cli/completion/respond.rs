@@ -7,7 +7,7 @@ use std::{
 };
 
 use clap::{Command, ValueEnum, ValueHint};
-use clap_complete::{ArgValueCompleter, CompleteEnv, CompletionCandidate, engine};
+use clap_complete::{ArgValueCompleter, CompletionCandidate, engine};
 use vs_core::text::sanitize;
 
 use super::{line::PartialLine, query, shell::Shell};
@@ -34,46 +34,21 @@ struct Request<'a> {
 pub fn respond_if_asked(program: Program, command: fn() -> Command) -> bool {
     let args = Vec::from_iter(env::args_os().skip(2).map(|arg| arg.to_string_lossy().into_owned()));
     let shell = env::var("VS_COMPLETE").ok().and_then(|name| Shell::from_str(&name, false).ok());
+    let Some((shell, typed)) = shell.zip(args.first()) else { return false };
 
-    let response = match (shell, args.first()) {
-        (Some(shell), Some(typed)) => {
-            let line = PartialLine::parse(typed, shell);
-            query::set_command_line(program, &line.finished);
-            let request = Request {
-                shell,
-                typed,
-                replaced: args.get(1).map_or("", String::as_str),
-                only_lists: args.get(2).is_some_and(|kind| kind == BASH_LISTS),
-            };
-            render(&find_candidates(with_path_markers(command()), line), request)
-        }
-        _ => {
-            // The scripts that earlier releases have printed speak clap's protocol.
-            query::set_command_line(program, &args);
-            let Some(response) = respond_to_earlier_bash_script(command, &args) else {
-                CompleteEnv::with_factory(command).complete();
-                return false;
-            };
-            response
-        }
+    let line = PartialLine::parse(typed, shell);
+    query::set_command_line(program, &line.finished);
+    let request = Request {
+        shell,
+        typed,
+        replaced: args.get(1).map_or("", String::as_str),
+        only_lists: args.get(2).is_some_and(|kind| kind == BASH_LISTS),
     };
+    let response = render(&find_candidates(with_path_markers(command()), line), request);
 
     // The shell may have stopped waiting.
     let _ = io::stdout().write_all(response.as_bytes());
     true
-}
-
-/// Responds as clap would, but with quoted candidates.
-fn respond_to_earlier_bash_script(command: fn() -> Command, words: &[String]) -> Option<String> {
-    env::var("COMPLETE").ok().filter(|shell| shell == "bash")?;
-    let index: usize = env::var("_CLAP_COMPLETE_INDEX").ok()?.parse().ok()?;
-    let line = PartialLine::parse(&words.get(..=index)?.join(" "), Shell::Bash);
-
-    let candidates = find_candidates(command(), line);
-    let values = candidates.iter().filter_map(|candidate| candidate.get_value().to_str());
-    let quoted =
-        Vec::from_iter(values.filter_map(|value| PartialLine::default().bash_continuation(value)));
-    Some(quoted.join(&env::var("_CLAP_IFS").unwrap_or("\n".to_owned())).replace("\\~/", "~/"))
 }
 
 fn find_candidates(mut command: Command, line: PartialLine) -> Vec<CompletionCandidate> {
