@@ -23,7 +23,6 @@ fn subtitles_are_read_in_their_encoding_and_the_upload_names_it() {
     for (language, encoding, text) in files {
         library.write(&format!("Codepage.{language}.srt"), encoding.encode(&subrip(text)).0);
     }
-    library.write("Codepage.de.srt", [subrip("Schöne Grüße").as_bytes(), b"\xa9 2020\n"].concat());
 
     let output = library.upload(&["Codepage.mp4"]);
     let tracks = library.tracks("Codepage", "subtitle");
@@ -35,7 +34,14 @@ fn subtitles_are_read_in_their_encoding_and_the_upload_names_it() {
         assert!(text_in(language).contains(text), "{}", text_in(language));
         output.says(&[&format!("Codepage.{language}.srt: read as {}", encoding.name())]);
     }
-    assert!(text_in("de").contains("Schöne Grüße\n© 2020"), "{}", text_in("de"));
+
+    let unmarked = Vec::from_iter(subrip("Привет").encode_utf16().flat_map(u16::to_le_bytes));
+    library.write("unmarked.srt", unmarked);
+    let add = "track add Codepage unmarked.srt";
+    vsctl(library.tools(), add).exits_nonzero().says(&["--encoding"]);
+    vsctl(library.tools(), &format!("{add} --encoding utf-16le")).ok();
+    let added = library.tracks("Codepage", "subtitle").pop().expect("it was added");
+    assert!(library.subtitles("Codepage", &added).ends_with("\nПривет\n"));
 
     library.write("typed.egn.srt", subrip("one") + "\n2\n00:00:03,600 -> 00:00:03,900\ntwo\n");
     vsctl(library.tools(), "track add Codepage typed.egn.srt").ok().says(&["has no language"]);

@@ -1,7 +1,7 @@
 //! Decodes subtitle files, which do not say what their encoding is.
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
-use encoding_rs::{Encoding, ISO_8859_8, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1255};
+use encoding_rs::{Encoding, UTF_8};
 use vs_core::media::language::LanguageTag;
 
 /// The detector takes its hint as a top-level domain. These are the languages that are not written
@@ -41,9 +41,6 @@ const COUNTRIES: &[(&str, &str)] = &[
 ];
 /// The hint for any other language.
 const WESTERN_COUNTRY: &str = "fr";
-/// With this many multibyte characters for each invalid byte, a file is UTF-8 whatever `--encoding`
-/// says. A short text in another encoding may have a few by chance.
-const CERTAIN_CHARS_PER_STRAY: usize = 20;
 
 /// The text of a file.
 #[derive(Debug)]
@@ -63,62 +60,27 @@ pub fn parse_encoding(label: &str) -> Result<&'static Encoding, String> {
     })
 }
 
-/// Decodes a file. `given` is for files that are not Unicode, so that one folder may have both.
+/// Decodes a file. Its byte order mark counts first, and then `given`. One folder may have files in
+/// that encoding and in UTF-8, so `given` does not apply to UTF-8, unless it is UTF-16.
 #[must_use]
 pub fn decode(
     bytes: &[u8],
     language: Option<&LanguageTag>,
     given: Option<&'static Encoding>,
 ) -> Decoded {
-    let utf16 = match bytes {
-        [0xff, 0xfe, ..] | [_, 0, ..] => Some(UTF_16LE),
-        [0xfe, 0xff, ..] | [0, ..] => Some(UTF_16BE),
-        _ => None,
-    };
-    if let Some(encoding) = utf16.or(str::from_utf8(bytes).is_ok().then_some(UTF_8)) {
-        return Decoded { text: encoding.decode(bytes).0.into_owned(), notice: None };
-    }
+    let guess = detect(bytes, language);
+    let given = given.filter(|given| guess != UTF_8 || !given.is_ascii_compatible());
+    let (text, encoding, had_errors) = given.unwrap_or(guess).decode(bytes);
 
-    let chars_per_stray_min = if given.is_some() { CERTAIN_CHARS_PER_STRAY } else { 1 };
-    if let Some(decoded) = decode_mostly_utf8(bytes, chars_per_stray_min) {
-        return decoded;
-    }
-
-    let encoding = given.unwrap_or_else(|| detect(bytes, language));
-    let (text, had_errors) = encoding.decode_without_bom_handling(bytes);
     let name = encoding.name();
-    let notice = match (given, had_errors) {
-        (Some(_), false) => None,
-        (Some(_), true) => {
-            Some(format!("read as {name}, but some bytes are invalid in that encoding"))
-        }
-        (None, _) => {
-            Some(format!("read as {name}; if that is wrong, specify another with --encoding"))
-        }
+    let notice = if had_errors {
+        Some(format!("read as {name}, but some bytes are invalid in that encoding"))
+    } else if given.is_none() && encoding.output_encoding() != UTF_8 {
+        Some(format!("read as {name}; if that is wrong, specify another with --encoding"))
+    } else {
+        None
     };
     Decoded { text: text.into_owned(), notice }
-}
-
-/// Decodes UTF-8 into which another program has put a few bytes of Windows-1252.
-fn decode_mostly_utf8(bytes: &[u8], chars_per_stray_min: usize) -> Option<Decoded> {
-    let mut text = String::new();
-    let mut multibyte_chars = 0;
-    let mut stray_bytes = 0;
-    for chunk in bytes.utf8_chunks() {
-        text += chunk.valid();
-        text += &encoding_rs::WINDOWS_1252.decode_without_bom_handling(chunk.invalid()).0;
-        multibyte_chars += chunk.valid().chars().filter(|c| !c.is_ascii()).count();
-        stray_bytes += chunk.invalid().len();
-    }
-
-    // Text in other encodings has valid sequences by chance, but far more invalid ones.
-    let is_utf8 =
-        bytes.starts_with(b"\xef\xbb\xbf") || multibyte_chars >= chars_per_stray_min * stray_bytes;
-    let notice = format!(
-        "read as UTF-8, with {} of windows-1252",
-        vs_core::text::counted(stray_bytes, "stray byte")
-    );
-    is_utf8.then_some(Decoded { text, notice: Some(notice) })
 }
 
 fn detect(bytes: &[u8], language: Option<&LanguageTag>) -> &'static Encoding {
@@ -131,16 +93,14 @@ fn detect(bytes: &[u8], language: Option<&LanguageTag>) -> &'static Encoding {
 
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
     detector.feed(bytes, true);
-    let guess = detector.guess(country.map(str::as_bytes), Utf8Detection::Deny);
-
-    // The detector takes punctuation before words for a sign of ISO-8859-8, but older subtitles have that in
-    // Windows-1255. It has the same letters, and also quotes, vowels and the ellipsis.
-    if guess == ISO_8859_8 { WINDOWS_1255 } else { guess }
+    detector.guess(country.map(str::as_bytes), Utf8Detection::Allow)
 }
 
 #[cfg(test)]
 mod tests {
-    use encoding_rs::{BIG5, EUC_KR, GBK, WINDOWS_1251, WINDOWS_1253, WINDOWS_1256};
+    use encoding_rs::{
+        BIG5, EUC_KR, GBK, UTF_16LE, WINDOWS_1251, WINDOWS_1253, WINDOWS_1255, WINDOWS_1256,
+    };
 
     use super::*;
 
@@ -181,16 +141,25 @@ mod tests {
     }
 
     #[test]
-    fn unicode_is_never_read_in_the_given_encoding() {
+    fn utf8_and_files_with_a_byte_order_mark_are_never_read_in_the_given_encoding() {
         let text = "1 “Café”, 5 €";
-        for text in [text.to_owned(), format!("\u{feff}{text}")] {
-            let utf16 = |bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(bytes).collect();
-            for bytes in
-                [utf16(u16::to_le_bytes), utf16(u16::to_be_bytes), text.clone().into_bytes()]
-            {
-                let decoded = decode(&bytes, None, Some(WINDOWS_1251));
-                assert_eq!((decoded.text.as_str(), decoded.notice), ("1 “Café”, 5 €", None));
+        let marked = format!("\u{feff}{text}");
+        let utf16 = |bytes: fn(u16) -> [u8; 2]| marked.encode_utf16().flat_map(bytes).collect();
+
+        for bytes in
+            [text.into(), marked.clone().into(), utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)]
+        {
+            let bytes: Vec<u8> = bytes;
+            for given in [None, Some(WINDOWS_1251)] {
+                let decoded = decode(&bytes, None, given);
+                assert_eq!((decoded.text.as_str(), decoded.notice), (text, None));
             }
         }
+    }
+
+    #[test]
+    fn utf16_can_be_given_for_a_file_that_is_also_valid_utf8() {
+        let bytes = Vec::from_iter("Привет".encode_utf16().flat_map(u16::to_le_bytes));
+        assert_eq!(decode(&bytes, None, Some(UTF_16LE)).text, "Привет");
     }
 }

@@ -44,6 +44,9 @@ fn is_in_subtitle_folder(path: &Path) -> bool {
     folders.any(|folder| SUBTITLE_FOLDERS.iter().any(|name| folder.eq_ignore_ascii_case(name)))
 }
 
+const NO_CUES: &str = "it has no subtitles; if its encoding is wrong, specify another with --encoding, \
+                       such as utf-16le";
+
 /// Converts the bytes of a file. Its path only tells subtitles from a poster.
 ///
 /// # Errors
@@ -63,7 +66,7 @@ pub fn convert(
     let Decoded { text, notice } = decode(&data, name.language.as_ref(), encoding);
     let details = Some(name.details()).filter(|details| !details.is_empty());
     let message = v1::Sidecar {
-        data: to_webvtt(&text).ok_or("it has no subtitles")?.into(),
+        data: to_webvtt(&text).ok_or(NO_CUES)?.into(),
         language: name.code.clone(),
         details: details.as_ref().map(Into::into),
         artwork: String::new(),

@@ -16,11 +16,12 @@ pub use direction::with_line_directions;
 /// Converts SubRip, SubStation Alpha or WebVTT. `None` if the text has no cue.
 #[must_use]
 pub fn to_webvtt(text: &str) -> Option<String> {
-    convert(text).map(with_line_directions)
+    // Zeros go last, since a text with one after each letter is UTF-16 that was read wrongly.
+    convert(text).map(|webvtt| with_line_directions(webvtt.replace('\0', "")))
 }
 
 fn convert(text: &str) -> Option<String> {
-    let text = text.replace(['\0', '\u{1a}', '\u{feff}'], "");
+    let text = text.trim_end_matches('\0').replace(['\u{1a}', '\u{feff}'], "");
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
     if text.trim_start().starts_with("WEBVTT") {
         return Some(
