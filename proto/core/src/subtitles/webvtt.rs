@@ -1,5 +1,7 @@
 //! Subtitles in the pieces that HLS wants, for a clip and as plain text, and chapters.
 
+use std::ops::Range;
+
 use super::cue::{EMPTY_WEBVTT, escape};
 use crate::media::{details::Chapter, kept_range::KeptRange};
 
@@ -84,35 +86,48 @@ fn moved_cue(lines: &[&str], kept: KeptRange) -> Option<String> {
     (start_us / 1_000 < end_us / 1_000).then(|| format!("{}\n{text}", times.trim_end()))
 }
 
-/// The start of each cue, and its text as one line without markup.
-pub fn plain_cues(subtitles: &str) -> Vec<(u64, String)> {
-    let plain_cue = |cue: &[&str]| {
-        let times_at = cue.iter().take(2).position(|line| line.contains("-->"))?;
-        let (from, _) = cue[times_at].split_once("-->")?;
-        Some((parse_us(from.trim())?, without_markup(&cue[times_at + 1..].join(" "))))
+/// A cue as a file has it.
+#[derive(Debug)]
+pub struct WrittenCue<'a> {
+    pub times_us: Range<u64>,
+    /// The lines of its text, with their markup.
+    pub lines: Vec<&'a str>,
+}
+
+/// Reads the cues of a file. Whatever is not a cue is skipped.
+#[must_use]
+pub fn cues<'a>(subtitles: &'a str) -> Vec<WrittenCue<'a>> {
+    // The times are in a cue's first line, or in the second after its id.
+    let cue = |block: &[&'a str]| {
+        let times_at = block.iter().take(2).position(|line| line.contains("-->"))?;
+        let (from, rest) = block[times_at].split_once("-->")?;
+        let times_us = parse_us(from.trim())?..parse_us(rest.split_whitespace().next()?)?;
+        Some(WrittenCue { times_us, lines: block[times_at + 1..].to_vec() })
     };
-    let lines: Vec<_> = subtitles.lines().collect();
-    lines.split(|line| line.is_empty()).filter_map(plain_cue).collect()
+    Vec::from_iter(subtitles.lines()).split(|line| line.is_empty()).filter_map(cue).collect()
+}
+
+/// The start of each cue, and its text as one line without markup.
+#[must_use]
+pub fn plain_cues(subtitles: &str) -> Vec<(u64, String)> {
+    let plain = |cue: WrittenCue<'_>| (cue.times_us.start, without_markup(&cue.lines.join(" ")));
+    cues(subtitles).into_iter().map(plain).collect()
 }
 
 /// Converts subtitles from WebVTT to SubRip. Of the markup only italics, bold and underlining stay.
 #[must_use]
 pub fn to_subrip(subtitles: &str) -> String {
-    let time =
-        |text: &str| Some(timestamp(parse_us(text.split_whitespace().next()?)?).replace('.', ","));
-    let subrip_cue = |cue: &[&str]| {
-        let times_at = cue.iter().take(2).position(|line| line.contains("-->"))?;
-        let (from, to) = cue[times_at].split_once("-->")?;
+    let subrip_cue = |cue: WrittenCue<'_>| {
+        let [from, to] =
+            [cue.times_us.start, cue.times_us.end].map(|us| timestamp(us).replace('.', ","));
 
         // An empty line would end the cue.
-        let mut lines: Vec<_> = cue[times_at + 1..].iter().map(|line| subrip_line(line)).collect();
+        let mut lines: Vec<_> = cue.lines.into_iter().map(subrip_line).collect();
         lines.retain(|line| !line.trim().is_empty());
-        let times = format!("{} --> {}", time(from)?, time(to)?);
-        (!lines.is_empty()).then(|| format!("{times}\n{}", lines.join("\n")))
+        (!lines.is_empty()).then(|| format!("{from} --> {to}\n{}", lines.join("\n")))
     };
 
-    let lines: Vec<_> = subtitles.lines().collect();
-    let cues = lines.split(|line| line.is_empty()).filter_map(subrip_cue);
+    let cues = cues(subtitles).into_iter().filter_map(subrip_cue);
     cues.zip(1..).map(|(cue, number)| format!("{number}\n{cue}\n\n")).collect()
 }
 
@@ -128,10 +143,17 @@ fn subrip_line(line: &str) -> String {
     ENTITIES.iter().fold(text, |text, (entity, plain)| text.replace(entity, plain))
 }
 
-pub(super) fn without_markup(payload: &str) -> String {
+/// Returns the text of a cue without its tags, and with its entities decoded.
+#[must_use]
+pub fn without_markup(payload: &str) -> String {
     let mut pieces = payload.split('<');
     let mut text = pieces.next().unwrap_or_default().to_owned();
-    text.extend(pieces.map(|piece| piece.split_once('>').map_or(piece, |(_tag, after)| after)));
+    for piece in pieces {
+        match piece.split_once('>') {
+            Some((_tag, after)) => text += after,
+            None => text.extend(["<", piece]),
+        }
+    }
 
     text.retain(|character| !matches!(character, '\u{200e}' | '\u{200f}'));
     if text.contains('&') {
