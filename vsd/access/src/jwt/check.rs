@@ -5,8 +5,6 @@ use serde::de::DeserializeOwned;
 use vs_core::error::{ErrorCode, Failure};
 use vsd_base::opaque_debug;
 
-use super::crypto;
-
 const JWT_BYTES_MAX: usize = 32 << 10;
 
 /// A token of which nothing is trusted yet.
@@ -38,7 +36,6 @@ impl<'a> Unverified<'a> {
         issuer: &str,
         audience: &str,
     ) -> Result<T, Failure> {
-        crypto::install();
         let mut rules = Validation::new_for_family(key.family());
         rules.set_required_spec_claims(&["exp", "iss", "aud", "sub"]);
         rules.set_issuer(&[issuer]);

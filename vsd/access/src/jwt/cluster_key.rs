@@ -17,10 +17,7 @@ use vsd_base::{opaque_debug, system::wall_ms};
 use vsd_core_state::meta::table::{AccountRecord, AccountRole};
 use vsd_meta::Meta;
 
-use super::{
-    check::{Unverified, refused},
-    crypto,
-};
+use super::check::{Unverified, refused};
 
 pub(crate) const ACCESS_LIFETIME: Duration = Duration::from_secs(86_400);
 const AUDIENCE: &str = "v-stack";
@@ -65,6 +62,9 @@ struct PublicKey {
     x: String,
 }
 
+/// What PKCS #8 puts before the seed of an Ed25519 key (RFC 8410).
+const PKCS8_PREFIX: &[u8] = b"\x30\x2e\x02\x01\x00\x30\x05\x06\x03\x2b\x65\x70\x04\x22\x04\x20";
+
 pub struct ClusterKey {
     private: EncodingKey,
     public: Vec<u8>,
@@ -79,7 +79,7 @@ impl ClusterKey {
         let pair =
             Ed25519KeyPair::from_seed_unchecked(seed.as_ref()).expect("a secret has 32 bytes");
         Ok(Self {
-            private: EncodingKey::from_ed_der(seed.as_ref()),
+            private: EncodingKey::from_ed_der(&[PKCS8_PREFIX, seed.as_ref()].concat()),
             public: pair.public_key().as_ref().to_vec(),
             issuer: format!("urn:uuid:{}", meta.cluster_id()),
         })
@@ -119,7 +119,6 @@ impl ClusterKey {
         let mut header = Header::new(Algorithm::EdDSA);
         header.kid = Some(self.id());
 
-        crypto::install();
         jsonwebtoken::encode(&header, &claims, &self.private).map_err(|error| {
             Failure::new(ErrorCode::Internal, "cannot sign a token").because(error)
         })

@@ -2,4 +2,3 @@
 
 pub(crate) mod check;
 pub mod cluster_key;
-mod crypto;

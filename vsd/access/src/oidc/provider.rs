@@ -7,7 +7,7 @@ use std::{
 };
 
 use jsonwebtoken::{
-    DecodingKey,
+    DecodingKey, DecodingKeyKind,
     jwk::{Jwk, PublicKeyUse},
 };
 use serde::Deserialize;
@@ -108,7 +108,7 @@ impl Provider {
     pub async fn verify(&self, token: &Unverified<'_>, audience: &str) -> Result<Claims, Failure> {
         let key_id = token.key_id.as_deref();
         let published = self.published(key_id).await?;
-        let key = published.key(key_id).and_then(|key| DecodingKey::from_jwk(key).ok());
+        let key = published.key(key_id).and_then(decoding_key);
         let key = key.ok_or_else(|| {
             refused("its signing key is unknown to this library and its provider")
         })?;
@@ -179,4 +179,12 @@ impl Provider {
         }
         Ok(ProviderMetadata { discovery, keys, fetched_at: Instant::now() })
     }
+}
+
+fn decoding_key(published: &Jwk) -> Option<DecodingKey> {
+    let key = DecodingKey::from_jwk(published).ok()?;
+    let DecodingKeyKind::RsaModulusExponent { n, e } = key.kind() else { return Some(key) };
+
+    // Some providers write the modulus with a sign byte, which aws-lc refuses.
+    Some(DecodingKey::from_rsa_raw_components(n.strip_prefix(&[0]).unwrap_or(n), e))
 }
