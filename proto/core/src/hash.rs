@@ -178,7 +178,7 @@ impl fmt::Debug for Hasher {
 
 impl fmt::Display for Hash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+        f.write_str(&hex::encode(self.0))
     }
 }
 
@@ -197,20 +197,7 @@ impl FromStr for Hash {
     type Err = InvalidHash;
 
     fn from_str(s: &str) -> Result<Self, InvalidHash> {
-        if s.len() != 64 || !s.is_ascii() {
-            return Err(InvalidHash);
-        }
-
-        let mut out = [0; 32];
-        for (byte, digits) in out.iter_mut().zip(s.as_bytes().chunks_exact(2)) {
-            let digits = str::from_utf8(digits).map_err(|_| InvalidHash)?;
-            // `from_str_radix` would accept a sign.
-            if digits.starts_with('+') {
-                return Err(InvalidHash);
-            }
-            *byte = u8::from_str_radix(digits, 16).map_err(|_| InvalidHash)?;
-        }
-        Ok(Self(out))
+        hex::FromHex::from_hex(s).map(Self).map_err(|_| InvalidHash)
     }
 }
 

@@ -127,7 +127,7 @@ row! {
 }
 
 fn digest(bytes: &[u8]) -> Option<String> {
-    non_empty(&bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>())
+    non_empty(&hex::encode(bytes))
 }
 
 pub(crate) static REPLICAS: Schema = Schema {

@@ -115,7 +115,7 @@ fn value_of<F: TableDef>(key: &[u8], bytes: &[u8]) -> Result<F::Value, TableErro
 }
 
 pub(crate) fn damaged_error(key: &[u8], why: codec::DecodeError) -> TableError {
-    let key = key.iter().map(|byte| format!("{byte:02x}")).collect();
+    let key = hex::encode(key);
     TableError::Damaged { key, why }
 }
 
