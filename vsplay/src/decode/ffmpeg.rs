@@ -4,7 +4,7 @@
 //! are limited; it runs in its own process group, which is killed as a whole; and it is always
 //! reaped.
 
-use std::{env, io, path::PathBuf, process::Stdio, time::Duration};
+use std::{io, path::PathBuf, process::Stdio, time::Duration};
 
 use bytes::{Bytes, BytesMut};
 use nix::{
@@ -42,8 +42,7 @@ const STDERR_BYTES_MAX: usize = 4096;
 
 /// The path of ffmpeg, if it is installed.
 pub(crate) fn find_ffmpeg() -> Option<PathBuf> {
-    let path = env::var_os("PATH")?;
-    env::split_paths(&path).map(|folder| folder.join("ffmpeg")).find(|file| file.is_file())
+    which::which("ffmpeg").ok()
 }
 
 /// A running ffmpeg. Dropping it kills the child.

@@ -261,13 +261,9 @@ async fn read_head(mut stderr: ChildStderr) -> String {
     String::from_utf8_lossy(&kept).into_owned()
 }
 
-/// Whether the program exists.
+/// Whether the program exists, and can be run.
 pub fn program_exists(program: &Path) -> bool {
-    if program.components().count() > 1 {
-        return program.is_file();
-    }
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    std::env::split_paths(&path).any(|dir| dir.join(program).is_file())
+    which::which(program).is_ok()
 }
 
 /// The failure when a program is missing or cannot be started.
