@@ -2,6 +2,7 @@
 //!
 //! A command is never broken. If it is longer than a line, the terminal continues it, and it is copied as one line.
 
+use console::strip_ansi_codes;
 use std::os::fd::AsFd;
 
 use unicode_width::UnicodeWidthStr;
@@ -28,14 +29,14 @@ pub fn wrap(text: &str, columns: Option<usize>) -> String {
 }
 
 fn wrap_line(line: &str, columns: usize) -> String {
-    let indent = hanging_indent(&without_colors(line));
+    let indent = hanging_indent(&strip_ansi_codes(line));
 
     let mut wrapped = String::new();
     let mut used = 0;
     let mut rest = line;
     while !rest.is_empty() {
         let (piece, after) = rest.split_at(unbreakable_len(&line[..line.len() - rest.len()], rest));
-        let plain = without_colors(piece);
+        let plain = strip_ansi_codes(piece);
         if used > indent && used + plain.trim_end().width() > columns {
             wrapped.truncate(wrapped.trim_end().len());
             wrapped.push('\n');
@@ -89,7 +90,7 @@ fn begins_command(before: &str, rest: &str) -> bool {
         return false;
     }
 
-    let before = without_colors(before);
+    let before = strip_ansi_codes(before);
     before.is_empty() || ["  ", ": ", "→ "].iter().any(|end| before.ends_with(end))
 }
 
@@ -102,15 +103,6 @@ fn hanging_indent(line: &str) -> usize {
         Some((_, rest)) => line[..line.len() - rest.trim_start().len()].width(),
         None => line.len() - text.len() + 2,
     }
-}
-
-fn without_colors(text: &str) -> String {
-    let mut parts = text.split("\x1b[");
-    let first = parts.next();
-    first
-        .into_iter()
-        .chain(parts.map(|part| part.split_once('m').map_or(part, |(_, rest)| rest)))
-        .collect()
 }
 
 #[cfg(test)]
