@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeMap, env, fmt, path::Path};
 
+use ini::Ini;
 use serde::{Deserialize, Serialize};
 use vs_core::error::{ErrorCode, Failure};
 
@@ -68,20 +69,15 @@ impl Credentials {
     /// # Errors
     /// What the text is missing.
     pub fn parse(text: &str, wanted_profile: Option<&str>) -> Result<Self, String> {
+        // The library's message may quote the file.
+        let file = Ini::load_from_str_noescape(text)
+            .map_err(|error| format!("line {} is not valid", error.line))?;
+
         let mut profiles: BTreeMap<&str, BTreeMap<String, &str>> = BTreeMap::new();
-        let mut profile = DEFAULT_PROFILE;
-        for line in
-            text.split(['\n', '\r']).map(str::trim).filter(|line| !line.starts_with(['#', ';']))
-        {
-            if let Some((name, _)) = line.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
-                profile = name.trim().trim_start_matches("profile ");
-            } else if let Some((name, value)) = line.split_once('=') {
-                let value =
-                    value.split(" #").next().unwrap_or_default().trim().trim_matches(['"', '\'']);
-                profiles
-                    .entry(profile)
-                    .or_default()
-                    .insert(name.trim().to_ascii_uppercase(), value);
+        for (section, lines) in &file {
+            let profile = section.map_or(DEFAULT_PROFILE, |it| it.trim_start_matches("profile "));
+            for (name, value) in lines {
+                profiles.entry(profile).or_default().insert(name.to_ascii_uppercase(), value);
             }
         }
 
