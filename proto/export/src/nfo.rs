@@ -6,7 +6,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use vs_client::cli::local_files::sync_name;
+use vs_client::cli::local_files::replace_file;
 use vs_core::{error::Failure, hash::Hash, subtitles::escape};
 use vs_library::{
     artwork::series_folder,
@@ -99,11 +99,7 @@ impl NfoFile {
 
     /// Half a file would count as somebody else's, and stay for ever.
     fn replace(&self) -> io::Result<()> {
-        let temporary = self.path.with_extension("nfo.v-stack.part");
-        fs::write(&temporary, &self.text)?;
-        fs::File::open(&temporary)?.sync_all()?;
-        fs::rename(&temporary, &self.path)?;
-        sync_name(&self.path)
+        replace_file(&self.path, self.text.as_bytes(), 0o666)
     }
 }
 

@@ -2,8 +2,6 @@
 
 use std::{
     fs,
-    io::Write,
-    os::unix::fs::OpenOptionsExt,
     path::{Path, PathBuf},
 };
 
@@ -11,7 +9,7 @@ use toml_edit::{DocumentMut, Item, Table, TableLike, value};
 use vs_client::cli::{
     config_file::{self, Config, ContextSettings},
     flags::{Program, endpoints},
-    local_files::{create_folders, folder_of, inherit_owner},
+    local_files::{create_folders, folder_of, inherit_owner, replace_file},
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
@@ -154,24 +152,7 @@ impl ConfigFile {
     pub(crate) fn save(&self) -> Result<(), Failure> {
         let fail = |error: std::io::Error| file_error(&self.path, "write", &error);
         create_folders(folder_of(&self.path), inherit_owner).map_err(fail)?;
-
-        let temporary = self.path.with_extension(format!("toml.{}", std::process::id()));
-        let mut options = fs::OpenOptions::new();
-        let mut file = options
-            .write(true)
-            .create(true)
-            .truncate(true)
-            .mode(0o600)
-            .open(&temporary)
-            .map_err(fail)?;
-
-        let written = inherit_owner(&temporary)
-            .and_then(|()| file.write_all(self.text().as_bytes()))
-            .and_then(|()| file.sync_all());
-        written.and_then(|()| fs::rename(&temporary, &self.path)).map_err(|error| {
-            let _ = fs::remove_file(&temporary);
-            fail(error)
-        })
+        replace_file(&self.path, self.text().as_bytes(), 0o600).map_err(fail)
     }
 }
 

@@ -1,9 +1,9 @@
 //! Creates files and folders on the user's disks, so that they survive a power cut and `sudo`.
 
 use std::{
-    fs::{self, File},
-    io::{self, ErrorKind},
-    os::unix::fs::{MetadataExt, lchown},
+    fs::{self, File, Permissions},
+    io::{self, ErrorKind, Write},
+    os::unix::fs::{MetadataExt, PermissionsExt, lchown},
     path::Path,
 };
 
@@ -52,6 +52,23 @@ pub fn create_folders(
         sync_name(new)?;
     }
     Ok(())
+}
+
+/// Replaces a file atomically and durably. The umask applies to `mode`.
+///
+/// # Errors
+/// When the folder cannot be written, or the disk fails.
+pub fn replace_file(path: &Path, content: &[u8], mode: u32) -> io::Result<()> {
+    let mut new = tempfile::Builder::new()
+        .suffix(".v-stack.part")
+        .permissions(Permissions::from_mode(mode))
+        .tempfile_in(folder_of(path))?;
+    inherit_owner(new.path())?;
+    new.write_all(content)?;
+    new.as_file().sync_all()?;
+
+    new.persist(path)?;
+    sync_name(path)
 }
 
 /// When root has made a file or a folder, gives it to the owner of the folder around it. That user

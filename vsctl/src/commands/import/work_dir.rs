@@ -13,6 +13,7 @@ use std::{
 
 use serde::{Deserialize, Serialize};
 use vs_client::cli::config_file;
+use vs_client::cli::local_files::replace_file;
 use vs_core::error::{ErrorCode, Failure};
 use vs_library::folder::FolderPath;
 use vsctl_terminal::app::App;
@@ -88,9 +89,7 @@ impl WorkDir {
 
     pub(super) fn write_notes(&self, notes: &Notes) -> Result<(), Failure> {
         let path = self.root.join(NOTES);
-        let new = path.with_extension("new");
-        let write =
-            || fs::write(&new, serde_json::to_vec(notes)?).and_then(|()| fs::rename(&new, &path));
+        let write = || replace_file(&path, &serde_json::to_vec(notes)?, 0o666);
         write().map_err(|error| cannot_write(&path, error))
     }
 
