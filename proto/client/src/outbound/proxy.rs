@@ -1,4 +1,4 @@
-//! The HTTP proxy that `https_proxy`, `http_proxy` and `no_proxy` choose for a server.
+//! The HTTP proxy that `https_proxy`, `http_proxy`, `all_proxy` and `no_proxy` choose for a server.
 //!
 //! Invariant: no error has the value of a variable, which may contain a password.
 
@@ -38,7 +38,8 @@ impl Proxy {
         let value_of = |name: &str| {
             read_variable(name).or_else(|| read_variable(&name.to_uppercase())).unwrap_or_default()
         };
-        let variable = if url.scheme_str() == Some("https") { "https_proxy" } else { "http_proxy" };
+        let own = if url.scheme_str() == Some("https") { "https_proxy" } else { "http_proxy" };
+        let variable = if value_of(own).trim().is_empty() { "all_proxy" } else { own };
         let value = value_of(variable);
 
         if value.trim().is_empty() || is_exempt(url, &value_of("no_proxy")) {
@@ -143,6 +144,13 @@ mod tests {
             Some("plain")
         );
         assert_eq!(chosen("http://s3.test", &variables[..1]).expect("it is valid"), None);
+    }
+
+    #[test]
+    fn all_proxy_serves_the_schemes_without_a_variable_of_their_own() {
+        let variables = [("ALL_PROXY", "any:3128"), ("http_proxy", "plain:3128")];
+        let proxies = ["https://s3.test", "http://s3.test"].map(|url| chosen(url, &variables));
+        assert_eq!(proxies, ["any", "plain"].map(|host| Ok(Some(host.to_owned()))));
     }
 
     #[test]
