@@ -175,10 +175,10 @@ fn ring_is_the_one_provider_of_tls() {
     let has = |name: &str| lock.contains(&format!("\nname = \"{name}\"\n"));
     assert_eq!(["ring", "openssl-sys"].map(has), [true, false]);
 
-    // The one exception is WebRTC. Its provider turns aws-lc on in rcgen and its parser, but not in rustls.
+    // The exceptions are JWTs and WebRTC, whose provider turns aws-lc on in rcgen and its parser, but not in rustls.
     let users = lock.split("[[package]]").filter(|package| package.contains("\n \"aws-lc-rs\","));
     let names: Vec<_> = users.filter_map(|package| package.split('"').nth(1)).collect();
-    assert_eq!(names, ["dimpl", "rcgen", "str0m-aws-lc-rs", "x509-parser"]);
+    assert_eq!(names, ["dimpl", "jsonwebtoken", "rcgen", "str0m-aws-lc-rs", "x509-parser"]);
 }
 
 #[test]

@@ -2,9 +2,9 @@
 //!
 //! A command is never broken. If it is longer than a line, the terminal continues it, and it is copied as one line.
 
-use console::strip_ansi_codes;
 use std::os::fd::AsFd;
 
+use console::strip_ansi_codes;
 use unicode_width::UnicodeWidthStr;
 
 /// The programs whose commands messages name without backticks.

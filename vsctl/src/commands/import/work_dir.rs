@@ -12,8 +12,7 @@ use std::{
 };
 
 use serde::{Deserialize, Serialize};
-use vs_client::cli::config_file;
-use vs_client::cli::local_files::replace_file;
+use vs_client::cli::{config_file, local_files::replace_file};
 use vs_core::error::{ErrorCode, Failure};
 use vs_library::folder::FolderPath;
 use vsctl_terminal::app::App;

@@ -34,7 +34,7 @@ struct Request<'a> {
 pub fn respond_if_asked(program: Program, command: fn() -> Command) -> bool {
     let args = Vec::from_iter(env::args_os().skip(2).map(|arg| arg.to_string_lossy().into_owned()));
     let shell = env::var("VS_COMPLETE").ok().and_then(|name| Shell::from_str(&name, false).ok());
-    let Some((shell, typed)) = shell.zip(args.first()) else { return false };
+    let (Some(shell), Some(typed)) = (shell, args.first()) else { return false };
 
     let line = PartialLine::parse(typed, shell);
     query::set_command_line(program, &line.finished);
