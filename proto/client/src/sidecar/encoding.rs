@@ -61,7 +61,7 @@ pub fn parse_encoding(label: &str) -> Result<&'static Encoding, String> {
 }
 
 /// Decodes a file. Its byte order mark counts first, and then `given`. One folder may have files in
-/// that encoding and in UTF-8, so `given` does not apply to UTF-8, unless it is UTF-16.
+/// that encoding and in UTF-8, so `given` does not apply to UTF-8. Text with zeros is not taken for UTF-8.
 #[must_use]
 pub fn decode(
     bytes: &[u8],
@@ -69,12 +69,15 @@ pub fn decode(
     given: Option<&'static Encoding>,
 ) -> Decoded {
     let guess = detect(bytes, language);
-    let given = given.filter(|given| guess != UTF_8 || !given.is_ascii_compatible());
+    let is_utf8 = guess == UTF_8 && !bytes.contains(&0);
+    let given = if is_utf8 { None } else { given };
     let (text, encoding, had_errors) = given.unwrap_or(guess).decode(bytes);
 
     let name = encoding.name();
     let notice = if had_errors {
-        Some(format!("read as {name}, but some bytes are invalid in that encoding"))
+        Some(format!(
+            "read as {name}, but some bytes are invalid in it; specify another with --encoding"
+        ))
     } else if given.is_none() && encoding.output_encoding() != UTF_8 {
         Some(format!("read as {name}; if that is wrong, specify another with --encoding"))
     } else {
@@ -150,7 +153,7 @@ mod tests {
             [text.into(), marked.clone().into(), utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)]
         {
             let bytes: Vec<u8> = bytes;
-            for given in [None, Some(WINDOWS_1251)] {
+            for given in [None, Some(WINDOWS_1251), Some(UTF_16LE)] {
                 let decoded = decode(&bytes, None, given);
                 assert_eq!((decoded.text.as_str(), decoded.notice), (text, None));
             }
@@ -159,7 +162,7 @@ mod tests {
 
     #[test]
     fn utf16_can_be_given_for_a_file_that_is_also_valid_utf8() {
-        let bytes = Vec::from_iter("Привет".encode_utf16().flat_map(u16::to_le_bytes));
-        assert_eq!(decode(&bytes, None, Some(UTF_16LE)).text, "Привет");
+        let bytes = Vec::from_iter("1 Привет".encode_utf16().flat_map(u16::to_le_bytes));
+        assert_eq!(decode(&bytes, None, Some(UTF_16LE)).text, "1 Привет");
     }
 }

@@ -64,6 +64,11 @@ pub fn convert(
     }
 
     let Decoded { text, notice } = decode(&data, name.language.as_ref(), encoding);
+    // Without its zeros, UTF-16 that was read wrongly would have valid times and garbled words.
+    if text.contains("0\0:\0") {
+        return Err(NO_CUES.to_owned());
+    }
+
     let details = Some(name.details()).filter(|details| !details.is_empty());
     let message = v1::Sidecar {
         data: to_webvtt(&text).ok_or(NO_CUES)?.into(),

@@ -16,12 +16,11 @@ pub use direction::with_line_directions;
 /// Converts SubRip, SubStation Alpha or WebVTT. `None` if the text has no cue.
 #[must_use]
 pub fn to_webvtt(text: &str) -> Option<String> {
-    // Zeros go last, since a text with one after each letter is UTF-16 that was read wrongly.
-    convert(text).map(|webvtt| with_line_directions(webvtt.replace('\0', "")))
+    convert(text).map(with_line_directions)
 }
 
 fn convert(text: &str) -> Option<String> {
-    let text = text.trim_end_matches('\0').replace(['\u{1a}', '\u{feff}'], "");
+    let text = text.replace(['\0', '\u{1a}', '\u{feff}'], "");
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
     if text.trim_start().starts_with("WEBVTT") {
         return Some(
