@@ -86,6 +86,22 @@ pub fn decode(
     Decoded { text: text.into_owned(), notice }
 }
 
+/// Decodes a file that describes videos. Nobody is told of a guess, so a doubtful one is an error.
+///
+/// # Errors
+/// When it is UTF-8 with a few bytes of another encoding, which any guess would garble.
+pub fn decode_without_notice(bytes: &[u8]) -> Result<String, &'static str> {
+    let chunks = Vec::from_iter(bytes.utf8_chunks());
+    let invalid_bytes: usize = chunks.iter().map(|chunk| chunk.invalid().len()).sum();
+    let valid_chars = chunks.iter().flat_map(|chunk| chunk.valid().chars());
+    let multibyte_chars = valid_chars.filter(|c| !c.is_ascii()).count();
+
+    if (1..=multibyte_chars).contains(&invalid_bytes) && Encoding::for_bom(bytes).is_none() {
+        return Err("it mixes UTF-8 with another encoding; save it again as UTF-8");
+    }
+    Ok(decode(bytes, None, None).text)
+}
+
 fn detect(bytes: &[u8], language: Option<&LanguageTag>) -> &'static Encoding {
     let country = language.map(|language| {
         let fits = |(tag, _): &&(&str, &str)| {
@@ -158,6 +174,12 @@ mod tests {
                 assert_eq!((decoded.text.as_str(), decoded.notice), (text, None));
             }
         }
+    }
+
+    #[test]
+    fn a_description_with_a_stray_byte_is_refused_and_not_garbled() {
+        assert!(decode_without_notice(&["Schöne Grüße ".as_bytes(), b"\xa9"].concat()).is_err());
+        assert_eq!(decode_without_notice(b"Sch\xf6ne Gr\xfc\xdfe").as_deref(), Ok("Schöne Grüße"));
     }
 
     #[test]

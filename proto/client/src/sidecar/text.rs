@@ -2,7 +2,7 @@
 
 use std::{fs::File, io::Read, path::Path};
 
-use super::encoding::decode;
+use super::encoding::decode_without_notice;
 
 /// Reads a text of at most so many MiB, and parses it. The error is a warning for the user.
 ///
@@ -19,7 +19,10 @@ pub fn read_with<T>(
     let parsed = match read {
         Err(error) => Err(error.to_string()),
         Ok(length) if length as u64 > bytes_max => Err(format!("it is larger than {mib_max} MiB")),
-        Ok(_) => parse(decode(&bytes, None, None).text.trim_start_matches('\u{feff}')),
+        Ok(_) => match decode_without_notice(&bytes) {
+            Ok(text) => parse(text.trim_start_matches('\u{feff}')),
+            Err(why) => Err(why.to_owned()),
+        },
     };
     parsed.map_err(|why| format!("{} was not read: {why}", path.display()))
 }

@@ -7,7 +7,7 @@ use std::{
     path::Path,
 };
 
-use vs_client::sidecar::encoding::decode;
+use vs_client::sidecar::encoding::decode_without_notice;
 use vs_core::error::{ErrorCode, Failure};
 use vs_library::folder::FolderPath;
 
@@ -156,8 +156,8 @@ fn read_text(path: &Path) -> Result<String, Failure> {
         Err(error) => Err(unreadable(ErrorCode::LocalFile).because(error)),
         Ok(length) if length as u64 > bytes_max => Err(unreadable(ErrorCode::Invalid)
             .because(format!("the file exceeds the maximum of {FILE_MIB_MAX} MiB"))),
-        Ok(_) => Ok(decode(&bytes, None, None)
-            .text
+        Ok(_) => Ok(decode_without_notice(&bytes)
+            .map_err(|why| unreadable(ErrorCode::Invalid).because(why))?
             .trim_start_matches('\u{feff}')
             .replace("\r\n", "\n")
             .replace('\r', "\n")),
