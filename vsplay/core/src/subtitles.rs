@@ -16,7 +16,8 @@ impl Subtitles {
         for cue in webvtt::cues(text) {
             let times =
                 Duration::from_micros(cue.times_us.start)..Duration::from_micros(cue.times_us.end);
-            lines.extend(cue.lines.into_iter().map(|line| (times.clone(), plain(line))));
+            let shown = cue.lines.into_iter().map(plain).filter(|line| !line.is_empty());
+            lines.extend(shown.map(|line| (times.clone(), line)));
         }
         Self(lines)
     }

@@ -96,15 +96,26 @@ pub struct WrittenCue<'a> {
 
 /// Reads the cues of a file. Whatever is not a cue is skipped.
 #[must_use]
-pub fn cues<'a>(subtitles: &'a str) -> Vec<WrittenCue<'a>> {
-    // The times are in a cue's first line, or in the second after its id.
-    let cue = |block: &[&'a str]| {
-        let times_at = block.iter().take(2).position(|line| line.contains("-->"))?;
-        let (from, rest) = block[times_at].split_once("-->")?;
-        let times_us = parse_us(from.trim())?..parse_us(rest.split_whitespace().next()?)?;
-        Some(WrittenCue { times_us, lines: block[times_at + 1..].to_vec() })
+pub fn cues(subtitles: &str) -> Vec<WrittenCue<'_>> {
+    let times_of = |line: &str| {
+        let (from, rest) = line.split_once("-->")?;
+        Some(parse_us(from.trim())?..parse_us(rest.split_whitespace().next()?)?)
     };
-    Vec::from_iter(subtitles.lines()).split(|line| line.is_empty()).filter_map(cue).collect()
+
+    // As in browsers, a line with times begins a cue even without an empty line before it.
+    let mut cues = Vec::new();
+    let mut open: Option<WrittenCue<'_>> = None;
+    for line in subtitles.lines() {
+        if let Some(times_us) = times_of(line) {
+            cues.extend(open.replace(WrittenCue { times_us, lines: Vec::new() }));
+        } else if line.is_empty() {
+            cues.extend(open.take());
+        } else if let Some(cue) = &mut open {
+            cue.lines.push(line);
+        }
+    }
+    cues.extend(open);
+    cues
 }
 
 /// The start of each cue, and its text as one line without markup.

@@ -12,7 +12,7 @@ first
 00:01.000 --> 00:03.500 align:start
 <v Ann><i>Tom</i> &amp; Jerry
 &lt;b&gt; &amp;lt; 1 < 2
-
+ 
 00:03.000 --> 00:04.000
 \x1b[2J
 
