@@ -69,14 +69,19 @@ impl Credentials {
     /// # Errors
     /// What the text is missing.
     pub fn parse(text: &str, wanted_profile: Option<&str>) -> Result<Self, String> {
-        // The library's message may quote the file.
-        let file = Ini::load_from_str_noescape(text)
+        // The library would join an indented comment with the next line, and its messages may quote the file.
+        let text = Vec::from_iter(text.lines().map(str::trim)).join("\n");
+        let file = Ini::load_from_str_noescape(&text)
             .map_err(|error| format!("line {} is not valid", error.line))?;
 
         let mut profiles: BTreeMap<&str, BTreeMap<String, &str>> = BTreeMap::new();
         for (section, lines) in &file {
             let profile = section.map_or(DEFAULT_PROFILE, |it| it.trim_start_matches("profile "));
             for (name, value) in lines {
+                // Such a name may have swallowed the heading of the next profile.
+                if name.contains('\n') {
+                    return Err("it has a line without `=`".to_owned());
+                }
                 profiles.entry(profile).or_default().insert(name.to_ascii_uppercase(), value);
             }
         }
@@ -111,6 +116,10 @@ mod tests {
         assert_eq!(secret(None).as_deref(), Ok("hush#/"));
         assert_eq!(secret(Some("work")).as_deref(), Ok("wö=rk"));
         assert_eq!(secret(Some("play")), Err("it has no profile `play`".to_owned()));
+
+        let with = |line: &str| Credentials::parse(&text.replace("; old", line), None);
+        assert_eq!(with("  # indented").map(|keys| keys.key_id).as_deref(), Ok("H"));
+        assert!(with("stray").is_err());
 
         for cut in text.char_indices().flat_map(|(at, _)| [&text[..at], &text[at..]]) {
             assert!(!format!("{:?}", Credentials::parse(cut, None)).contains("hush"));
