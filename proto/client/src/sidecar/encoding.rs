@@ -61,7 +61,7 @@ pub fn parse_encoding(label: &str) -> Result<&'static Encoding, String> {
 }
 
 /// Decodes a file. Its byte order mark counts first, and then `given`. One folder may have files in
-/// that encoding and in UTF-8, so `given` does not apply to UTF-8. Text with zeros is not taken for UTF-8.
+/// that encoding and in UTF-8, so `given` does not apply to UTF-8.
 #[must_use]
 pub fn decode(
     bytes: &[u8],
@@ -69,8 +69,10 @@ pub fn decode(
     given: Option<&'static Encoding>,
 ) -> Decoded {
     let guess = detect(bytes, language);
-    let is_utf8 = guess == UTF_8 && !bytes.contains(&0);
-    let given = if is_utf8 { None } else { given };
+
+    // UTF-16 may be valid UTF-8 too, but then has zeros.
+    let is_utf16 = given.is_some_and(|it| !it.is_ascii_compatible()) && bytes.contains(&0);
+    let given = if guess == UTF_8 && !is_utf16 { None } else { given };
     let (text, encoding, had_errors) = given.unwrap_or(guess).decode(bytes);
 
     let name = encoding.name();
