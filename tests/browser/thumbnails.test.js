@@ -24,7 +24,9 @@ scenario(`a page of ${VIDEOS} cards needs no ffmpeg after a restart`, {}, async 
   await worker.vsctl('upload', '-r', 'videos');
   await until('the worker to make them unasked', async () => (await made(worker)) === VIDEOS, LONG_MS);
 
+  // Until the gateway has noticed the kill, `up` is what it heard before.
   await worker.kill();
+  await until('the gateway to miss it', async () => (await gateway.get('/nodes')).items[0].state !== 'up');
   await worker.start();
   await until('the gateway to see it back', async () => (await fetch(`${gateway.url}/videos`)).ok && (await gateway.get('/nodes')).items[0].state === 'up');
   for (const [name, node] of Object.entries({ worker, gateway })) {
