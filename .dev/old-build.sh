@@ -2,8 +2,7 @@
 # Builds the programs of an earlier commit, and prints the folder that holds them: .dev/old-build.sh COMMIT
 set -euo pipefail
 cd "$(dirname "$0")/.."
-# Earlier builds do not choose a codec, and would compress their tables if RocksDB had one. Releases never did.
-export VS_ROCKSDB=source
+# Commits before 04c78d0 may compress their tables if RocksDB has a codec. Build those with VS_ROCKSDB=source.
 . .dev/env.sh
 target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
 old="$target/old-$1"
