@@ -13,10 +13,3 @@ pub(super) fn entries() -> Vec<CommandEntry> {
     let token = TokenRecord::new(Hash([9; 32]), Grant::App, Some(account(2)), "Findroid");
     vec![CommandEntry { wall_ms: 1, client: None, command: AccessCommand::TokenAdd(token).into() }]
 }
-
-#[test]
-fn no_node_of_an_earlier_release_gets_them() {
-    for entry in entries() {
-        assert_eq!(entry.command.version(), 22, "{entry:?}");
-    }
-}

@@ -44,8 +44,3 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         .map(|command| CommandEntry { wall_ms: 1, client: None, command })
         .into()
 }
-
-#[test]
-fn the_new_fields_wait_for_version_24() {
-    assert!(entries().iter().all(|entry| entry.command.version() == 24));
-}

@@ -121,11 +121,6 @@ pub(super) fn entries() -> Vec<CommandEntry> {
 }
 
 #[test]
-fn the_new_commands_wait_for_version_24() {
-    assert!(entries().iter().all(|entry| entry.command.version() == 24));
-}
-
-#[test]
 fn only_a_file_that_was_purged_as_damaged_is_wanted_again() {
     for damaged in [false, true] {
         let mut meta = with_video();

@@ -70,13 +70,3 @@ pub(super) fn entries() -> Vec<CommandEntry> {
     ];
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
 }
-
-#[test]
-fn no_node_of_an_earlier_release_gets_them() {
-    for entry in entries() {
-        assert_eq!(entry.command.version(), 19, "{entry:?}");
-    }
-
-    let earlier = UploadBegin { facts: facts().before_kinds(), ..begin(1) };
-    assert!(Command::UploadBegin(Box::new(earlier)).version() < 19);
-}

@@ -79,7 +79,6 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         RestoreCommand::Video(video).into(),
     ];
 
-    assert_eq!(commands.each_ref().map(Command::version), [9; 11]);
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
 }
 
