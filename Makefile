@@ -22,7 +22,7 @@
 #   make import                 imports with yt-dlp, which it installs, from pages and feeds on loopback
 #   make apps                   Jellyfin's mpv shim and its libraries for Python and TypeScript, which it installs
 #   make encoders               streams from OBS, GStreamer and a recent ffmpeg, which it installs
-#   make mixed                  a cluster of this build and that of the fixtures
+#   make mixed                  a rolling upgrade from the previous release under playback, and the way back
 #   make check-config           config/deploy and config/monitoring, each with its own linter
 #   make packages               the ways to install, in a fresh Debian root under systemd and in Podman; needs root and micromamba
 #   make image-test             the compose file for one machine, with the machine's own Docker and ports
@@ -176,10 +176,7 @@ soak: test-build
 	@VS_SOAK_MINUTES=$(or $(MINUTES),60) && export VS_SOAK_MINUTES && $(CARGO) $(BLACK_BOX) --ignored --nocapture operations::soak::
 
 mixed: test-build
-	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh e94d0a2) && \
-	  VS_VERSION_14_PROGRAMS=$$(.dev/old-build.sh 8bb9823) && VS_VERSION_23_PROGRAMS=$$(.dev/old-build.sh 04c78d0) && \
-	  VS_VERSION_24_PROGRAMS=$$(.dev/old-build.sh 9707cab) && \
-	  export VS_OLD_PROGRAMS VS_PREVIOUS_PROGRAMS VS_VERSION_{14,23,24}_PROGRAMS && \
+	@VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh c1244bb) && export VS_PREVIOUS_PROGRAMS && \
 	  $(CARGO) $(BLACK_BOX) --ignored compatibility::
 
 deployment: need-tests test-build

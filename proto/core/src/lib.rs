@@ -40,4 +40,5 @@ pub mod tier;
 pub mod token;
 pub mod token_bucket;
 pub mod unit;
+pub mod version;
 pub mod words;

@@ -58,9 +58,6 @@ pub const HEAD_START_BYTES_MIN: u64 = 64 << 20;
 pub const TAIL_BYTES_MAX: usize = 16 << 20;
 /// Default port of `vsd`.
 pub const DEFAULT_PORT: u16 = 7400;
-/// Metadata commands of this and later versions wait until the cluster has their version, so that
-/// the old release can be installed again until then.
-pub const FIRST_HELD_VERSION: u32 = 8;
 
 /// Most videos of one playlist.
 pub const PLAYLIST_VIDEOS_MAX: usize = 10_000;

@@ -8,6 +8,7 @@ use std::{
 };
 
 use uuid::Uuid;
+use vs_core::version::COMMAND_VERSION;
 use vs_core::{
     codec,
     id::{ClusterId, Epoch, NodeId},
@@ -304,12 +305,15 @@ fn new_machine(
 /// The tables of a new cluster with one node and few slots.
 fn bootstrapped(first: &Machine, rng: &mut Stream) -> MemKvStore {
     let cluster = ClusterId::from_random(rng.bytes());
-    let command = Command::Bootstrap { cluster, node: spec(first), dirs: dir_specs(first) };
+    let raise = Command::VersionRaise { version: COMMAND_VERSION, skipped: Default::default() };
+    let bootstrap = Command::Bootstrap { cluster, node: spec(first), dirs: dir_specs(first) };
     let mut tables = MemKvStore::default();
     let mut txn = Txn::new(&tables);
-    let entry = CommandEntry { wall_ms: WALL_BEGAN_MS, client: None, command };
-    let answer = apply(&mut txn, 0, &entry);
-    assert!(answer.is_ok_and(|answer| answer.into_result().is_ok()), "the bootstrap");
+    for command in [bootstrap, raise] {
+        let entry = CommandEntry { wall_ms: WALL_BEGAN_MS, client: None, command };
+        let answer = apply(&mut txn, 0, &entry);
+        assert!(answer.is_ok_and(|answer| answer.into_result().is_ok()), "the bootstrap");
+    }
     let node = LayoutNode {
         id: NodeId(1),
         zone: first.zone.clone(),

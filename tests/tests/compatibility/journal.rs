@@ -4,12 +4,12 @@
 use vs_tests::{
     Cluster, Tools,
     line::text,
-    program::{self, vsd},
+    program::vsd,
     system_disk::{start_by_hint, wipe},
 };
 
-use super::{mixed_builds::programs_named_by, saved_node};
-use crate::recovery::support::{doctor_check, store};
+use super::saved_node;
+use crate::recovery::support::doctor_check;
 
 fn assert_has_its_video(tools: &Tools) {
     let sha256 = tools.download("Evening", &tools.home().join("back.mp4"));
@@ -17,7 +17,7 @@ fn assert_has_its_video(tools: &Tools) {
 }
 
 #[test]
-fn a_node_of_version_23_gets_a_journal_before_its_version_rises() {
+fn a_node_of_version_23_gets_a_journal() {
     let mut cluster = saved_node::start("lone-node-04c78d0.tar.gz");
     let node = cluster.node_mut(0);
     node.await_metric("vsd_journal_copies", |copies| copies == 1.0);
@@ -28,8 +28,6 @@ fn a_node_of_version_23_gets_a_journal_before_its_version_rises() {
     assert!(start_by_hint(node).is_some());
 
     assert_has_its_video(node.tools());
-    let version = node.tools().vsctl(&["cluster", "upgrade", "status", "-o", "json"]).ok().json();
-    assert_eq!(version["cluster_version"], 23);
 }
 
 #[test]
@@ -41,25 +39,4 @@ fn a_stored_journal_is_recovered() {
     });
 
     assert_has_its_video(cluster.tools(0));
-}
-
-#[test]
-#[ignore = "needs earlier builds; run by `make mixed`"]
-fn the_journal_catches_up_with_what_an_earlier_release_has_stored() {
-    let old = programs_named_by("VS_VERSION_23_PROGRAMS").join("vsd");
-    let mut cluster = Cluster::start_with(1, &[], |_, node| node.set_program(old.clone()));
-    let mut videos = vec![store(cluster.tools(0), 0)];
-
-    for build in [program::path("vsd"), old, program::path("vsd")] {
-        cluster.terminate(0);
-        cluster.node_mut(0).set_program(build);
-        cluster.restart(0);
-        videos.push(store(cluster.tools(0), videos.len() as u64));
-    }
-
-    let node = cluster.node_mut(0);
-    node.kill();
-    wipe(node);
-    assert!(start_by_hint(node).is_some());
-    videos.iter().for_each(|video| video.assert_downloads(node.tools(), &[]));
 }

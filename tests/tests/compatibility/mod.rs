@@ -1,7 +1,6 @@
-//! Data and programs of earlier builds work with this one.
+//! The data of earlier builds opens with this one, and the previous release can be upgraded to it.
 
 mod buckets;
-mod clients;
 mod drafts;
 mod journal;
 mod live;
@@ -9,4 +8,5 @@ mod mixed_builds;
 mod recovery;
 mod saved_node;
 mod stored_data;
+mod upgrade;
 mod version_24;

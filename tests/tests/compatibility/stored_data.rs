@@ -15,19 +15,25 @@ use vs_tests::{
     Cluster, Node, Tools,
     claim::Claim,
     http,
-    line::{must, vsctl},
+    line::vsctl,
     media::{Clip, ffmpeg::assert_indexed, numbered},
     program::{self, vsd},
     repo,
     secured::{Tunnel, log_in_as, token_of},
     sha256_of, skip,
-    storage::{Video, await_ids_healthy, is_derived, jobs},
+    storage::{Video, await_ids_healthy, is_derived},
     wait::poll_slowly,
 };
 
 /// The nodes of a stored cluster must keep their addresses to find one another, so one test at a
 /// time claims them.
-const ADDRESSES: &str = "addresses of the stored clusters";
+pub(super) const ADDRESSES: &str = "addresses of the stored clusters";
+
+const OLDEST: &str = "cf8cab9";
+
+pub(super) fn fixture(name: &str) -> PathBuf {
+    repo::root().join("tests/fixtures").join(name)
+}
 
 fn fixtures() -> Vec<PathBuf> {
     let fixtures =
@@ -41,7 +47,7 @@ fn fixtures() -> Vec<PathBuf> {
 }
 
 /// Unpacks a fixture, and returns what it must show.
-fn unpack(fixture: &Path, name: &str) -> (TempDir, Value) {
+pub(super) fn unpack(fixture: &Path, name: &str) -> (TempDir, Value) {
     eprintln!("{name} of {}", fixture.display());
     let stored = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
     let archive = fixture.join(name).with_extension("tar.gz");
@@ -52,7 +58,7 @@ fn unpack(fixture: &Path, name: &str) -> (TempDir, Value) {
 }
 
 /// The nodes of a stored cluster, not started yet; `None` when one of their addresses is in use.
-fn nodes(stored: &TempDir, expected: &Value) -> Option<Vec<Node>> {
+pub(super) fn nodes(stored: &TempDir, expected: &Value) -> Option<Vec<Node>> {
     let addrs: Vec<_> = expected["nodes"]
         .as_object()
         .expect("nodes are an object")
@@ -72,7 +78,7 @@ fn nodes(stored: &TempDir, expected: &Value) -> Option<Vec<Node>> {
 }
 
 /// Starts nodes that need one another to be ready.
-fn start(nodes: &mut [Node]) -> Tools {
+pub(super) fn start(nodes: &mut [Node]) -> Tools {
     nodes.iter_mut().for_each(Node::launch);
     nodes.iter_mut().for_each(Node::await_ready);
     let tools = nodes[0].tools().clone();
@@ -80,9 +86,16 @@ fn start(nodes: &mut [Node]) -> Tools {
     tools
 }
 
+/// Starts the node of a fixture `one-node`, at an address of its own.
+pub(super) fn start_alone(stored: &TempDir, settings: &[&str]) -> Cluster {
+    Cluster::start_with(1, settings, |_, node| {
+        fs::rename(stored.path().join("n1"), node.data_dir()).expect("the file is renamed");
+    })
+}
+
 /// Requires that a node stops and that its data directory is clean.
 #[track_caller]
-fn assert_stops_clean(node: &mut Node) {
+pub(super) fn assert_stops_clean(node: &mut Node) {
     assert_eq!(node.stop(Signal::SIGTERM), 143);
     vsd(&["fsck", "--deep"], &node.data_dir()).ok();
 }
@@ -96,7 +109,7 @@ fn items(value: &Value) -> &[Value] {
 }
 
 /// The stored videos with this status.
-fn videos<'a>(expected: &'a Value, status: &str) -> Vec<&'a Value> {
+pub(super) fn videos<'a>(expected: &'a Value, status: &str) -> Vec<&'a Value> {
     items(&expected["videos"]).iter().filter(|video| video["shown"]["status"] == status).collect()
 }
 
@@ -130,7 +143,7 @@ fn without_space(shown: &Value) -> Value {
 
 /// Requires that videos and settings are shown as before.
 #[track_caller]
-fn assert_shows(tools: &Tools, expected: &Value) {
+pub(super) fn assert_shows(tools: &Tools, expected: &Value) {
     for status in ["ready", "trashed"] {
         let listed = tools.ls(&["--filter", &format!("status={status}")]);
         let listed: BTreeSet<_> = listed.iter().map(|video| text(&video["id"])).collect();
@@ -155,7 +168,7 @@ fn assert_shows(tools: &Tools, expected: &Value) {
 
 /// Requires that every video downloads and plays as before.
 #[track_caller]
-fn assert_reads(tools: &Tools, expected: &Value, work_dir: &Path) {
+pub(super) fn assert_reads(tools: &Tools, expected: &Value, work_dir: &Path) {
     for video in videos(expected, "ready") {
         let id = text(&video["shown"]["id"]);
         assert_eq!(tools.download(id, &work_dir.join("back")), video["shown"]["sha256"]);
@@ -212,9 +225,7 @@ fn restore_and_upload(tools: &Tools, expected: &Value, work_dir: &Path) -> Vec<S
 fn a_stored_node_can_be_opened_at_another_address_and_extended() {
     for fixture in fixtures() {
         let (stored, expected) = unpack(&fixture, "one-node");
-        let mut cluster = Cluster::start_with(1, &[], |_, node| {
-            fs::rename(stored.path().join("n1"), node.data_dir()).expect("the file is renamed");
-        });
+        let mut cluster = start_alone(&stored, &[]);
         let tools = cluster.tools(0).clone();
         let work_dir = cluster.work_dir();
         assert_shows(&tools, &expected);
@@ -226,43 +237,17 @@ fn a_stored_node_can_be_opened_at_another_address_and_extended() {
     }
 }
 
-#[test]
-fn a_stored_library_shrinks_only_after_the_cluster_version_has_risen() {
-    let (stored, expected) = unpack(&repo::root().join("tests/fixtures/e94d0a2"), "one-node");
-    let mut cluster = Cluster::start_with(1, &[], |_, node| {
-        fs::rename(stored.path().join("n1"), node.data_dir()).expect("the file is renamed");
-    });
-    let tools = cluster.tools(0).clone();
-    let has_derived_original = || {
-        let mut ready = videos(&expected, "ready").into_iter();
-        ready.any(|video| is_derived(&tools.show(text(&video["shown"]["id"]))))
-    };
-
-    let new = Video::store(&tools, &numbered(Clip::Short, 1, &cluster.work_dir()), &[]);
-    assert!(!is_derived(&tools.show(&new.id)) && !has_derived_original());
-    vsctl(&tools, "df").ok().says(&["will be freed after the upgrade"]);
-    must(&tools, &format!("video purge {} --yes", new.id));
-
-    must(&tools, "cluster upgrade finish --yes");
-    poll_slowly("the library to shrink", || {
-        jobs(&tools, "shrink")?.into_iter().find(|job| job["state"] == "done")
-    });
-    assert!(has_derived_original());
-    assert_shows(&tools, &expected);
-    assert_reads(&tools, &expected, &cluster.work_dir());
-    assert_stops_clean(cluster.node_mut(0));
-}
-
-/// The other tests open and read the clusters of all releases.
+/// This is the one that `make test` runs.
 #[test]
 fn the_oldest_stored_cluster_can_be_opened_and_extended() {
-    assert_clusters_can_be_extended(&[repo::root().join("tests/fixtures/cf8cab9")]);
+    assert_clusters_can_be_extended(&[fixture(OLDEST)]);
 }
 
 #[test]
-#[ignore = "takes a minute; run by `make mixed`"]
-fn every_stored_cluster_can_be_opened_and_extended() {
-    assert_clusters_can_be_extended(&fixtures());
+fn every_later_stored_cluster_can_be_opened_and_extended() {
+    let mut later = fixtures();
+    later.retain(|fixture| !fixture.ends_with(OLDEST));
+    assert_clusters_can_be_extended(&later);
 }
 
 fn assert_clusters_can_be_extended(fixtures: &[PathBuf]) {
@@ -293,6 +278,37 @@ fn three_of_five_stored_nodes_can_be_opened() {
     }
 }
 
+/// CON-2: a node that joins or has lost its state applies the old entries with this build.
+#[test]
+fn every_stored_log_replays_from_nothing_to_the_stored_state() {
+    let _claim = Claim::wait_for(ADDRESSES);
+    for fixture in fixtures() {
+        let (stored, expected) = unpack(&fixture, "five-nodes");
+        let Some(mut nodes) = nodes(&stored, &expected) else { continue };
+        fs::remove_dir_all(nodes[0].data_dir().join("meta/state")).expect("the folder is removed");
+
+        let tools = start(&mut nodes);
+
+        assert_shows(&tools, &expected);
+        tools.vsctl(&["cluster", "verify"]).ok();
+    }
+}
+
+/// These logs have more kinds of commands than those of the clusters.
+#[test]
+fn the_log_of_every_stored_node_replays_from_nothing() {
+    for fixture in fixtures() {
+        let (stored, expected) = unpack(&fixture, "one-node");
+        fs::remove_dir_all(stored.path().join("n1/meta/state")).expect("the folder is removed");
+
+        let mut cluster = start_alone(&stored, &[]);
+
+        assert_shows(cluster.tools(0), &expected);
+        assert_has_events_and_sink(cluster.tools(0), &expected);
+        assert_stops_clean(cluster.node_mut(0));
+    }
+}
+
 #[test]
 fn a_stored_metadata_snapshot_can_be_loaded() {
     let _claim = Claim::wait_for(ADDRESSES);
@@ -316,7 +332,7 @@ fn a_stored_metadata_snapshot_can_be_loaded() {
 #[test]
 fn a_stored_node_keeps_its_accounts_its_link_and_its_encrypted_chunks() {
     let _claim = Claim::wait_for(ADDRESSES);
-    let (stored, _) = unpack(&repo::root().join("tests/fixtures/e94d0a2"), "secured-node");
+    let (stored, _) = unpack(&fixture("e94d0a2"), "secured-node");
     let expected = fs::read(stored.path().join("expected.json")).expect("the file is readable");
     let expected: Value = serde_json::from_slice(&expected).expect("it is JSON");
     let video = text(&expected["video"]);

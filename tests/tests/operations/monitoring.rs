@@ -12,7 +12,7 @@ use std::{
 };
 
 use nix::sys::signal::Signal;
-use serde_json::{Value, json};
+use serde_json::Value;
 use tempfile::TempDir;
 use vs_tests::{
     Cluster, Node, Tools, http,
@@ -24,9 +24,6 @@ use vs_tests::{
     storage::{Video, await_healthy, await_repair_idle, flip_bit, list_chunks},
     wait::{poll_slowly, wait_for},
 };
-
-/// What the release before this one stored and served.
-const PREVIOUS: &str = "tests/fixtures/e94d0a2";
 
 fn store(node: &Node, number: u64, title: &str) -> Video {
     Video::store(
@@ -468,56 +465,6 @@ fn the_metrics_of_earlier_releases_keep_their_names_and_labels() {
         [""; 0]
     );
     assert!(served.keys().all(|series| series.starts_with("vsd_")), "{served:?}");
-}
-
-/// The node that the release before has stored, run by this build.
-fn upgraded(settings: &[&str]) -> Cluster {
-    Cluster::start_with(1, settings, |_, node| {
-        let archive = repo::root().join(PREVIOUS).join("one-node.tar.gz");
-        run(bare("tar").arg("-xzf").arg(archive).arg("-C").arg(node.work_dir())).ok();
-        fs::rename(node.work_dir().join("n1"), node.data_dir()).expect("the folder is renamed");
-    })
-}
-
-/// The cluster version, and whether there is a way back.
-fn version(tools: &Tools) -> Value {
-    let status = vsctl(tools, "cluster upgrade status -o json").ok().json();
-    json!([status["cluster_version"], status["can_go_back"]])
-}
-
-#[test]
-fn the_cluster_version_is_held_until_the_upgrade_is_finished() {
-    let mut cluster = upgraded(&[]);
-    let tools = cluster.tools(0).clone();
-    store(cluster.node(0), 1, "Meanwhile").assert_reads(&tools);
-    vsctl(&tools, "backup create b").ok().says(&["3 added"]);
-    vsctl(&tools, "backup restore b").ok().says(&["3 present", "require cluster version 9"]);
-    cluster.kill(0);
-    cluster.restart(0);
-    vsctl(&tools, "cluster upgrade status")
-        .ok()
-        .says(&["possible until", "vsctl cluster upgrade finish"]);
-    assert_checks(&doctor(&tools, &["--fix"]), "warning", &["cluster-version"]);
-    vsctl(&tools, "cluster upgrade finish").fails(12, "VS-E1201").says(&["prevents rollback"]);
-    must(&tools, "cluster upgrade finish --dry-run");
-    assert_eq!(version(&tools), json!([8, true]));
-
-    vsctl(&tools, "cluster upgrade finish --yes")
-        .ok()
-        .says(&["not possible", "the upgrade is complete"]);
-    assert_eq!(version(&tools), json!([25, false]));
-    must(&tools, "backup create b");
-    assert_checks(&doctor(&tools, &[]), "ok", &["cluster-version", "backup"]);
-}
-
-#[test]
-fn the_cluster_version_rises_after_the_delay() {
-    let began = Instant::now();
-    let cluster = upgraded(&["metadata.upgrade_delay=3s"]);
-    poll_slowly("the version to rise", || {
-        (version(cluster.tools(0)) == json!([25, false])).then_some(())
-    });
-    assert!(began.elapsed().as_secs() >= 3);
 }
 
 #[test]

@@ -42,18 +42,12 @@ fn videos_of_an_earlier_release_get_their_details_and_playable_audio() {
     let mut node = Node::at(stored.path().join("home"), FIXTURE_ADDR);
     fs::rename(stored.path().join("n1"), node.data_dir()).expect("the folder is renamed");
     let ffmpeg = HeldFfmpeg::new();
+    ffmpeg.set_dying(true);
     node.add_setting(&ffmpeg.setting());
     node.restart();
     let library = Library { node };
     let tools = library.tools();
     tools.await_available();
-
-    let before = tools.show("Disc");
-    assert_eq!(
-        before["chapters"],
-        json!([]),
-        "nothing is stored that the earlier release cannot read"
-    );
 
     // A probe whose ffmpeg is killed fails, and is repeated later.
     let await_probes = |state: &str, count: usize| {
@@ -62,14 +56,11 @@ fn videos_of_an_earlier_release_get_their_details_and_playable_audio() {
             (probes.iter().filter(|job| job["state"] == state).count() >= count).then_some(())
         });
     };
-    ffmpeg.set_dying(true);
-    must(tools, "cluster upgrade finish --yes");
     await_probes("failed", 1);
     ffmpeg.set_dying(false);
     await_probes("done", 3);
 
     let after = tools.show("Disc");
-    assert_eq!(after["id"], before["id"]);
     assert_eq!(after["chapters"][1], json!({"title": "Departure", "start_ms": 1000}));
     assert!(text(&after["recorded_at"]).starts_with("2015-06-01T10:00:00"), "{after}");
 

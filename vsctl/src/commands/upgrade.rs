@@ -4,7 +4,7 @@
 use clap::Subcommand;
 use serde_json::{Map, Value};
 use vs_client::rpc;
-use vs_core::{error::Exit, limit::FIRST_HELD_VERSION};
+use vs_core::error::Exit;
 use vs_json::values::{Timestamp, node_name, timestamp};
 use vs_wire::v1;
 use vsctl_base::calls::fetch_upgrade;
@@ -36,9 +36,10 @@ row! {
         cluster_version: u32 = status.cluster_version,
         newest_version: u32 = newest(status),
         nodes: Map<String, Value> = nodes(status),
-        can_go_back: bool =
-            can_go_back(status),
+        can_go_back: bool = status.cluster_version < newest(status),
         raised_at: Option<Timestamp> = timestamp(status.raised_at_ms),
+        /// The nodes that have an older vsd and are down.
+        skippable_nodes: Vec<String> = skippable_nodes(status),
     }
 }
 
@@ -48,19 +49,13 @@ fn newest(status: &v1::UpgradeStatus) -> u32 {
     status.node_versions.values().copied().max().unwrap_or(0)
 }
 
-fn can_go_back(status: &v1::UpgradeStatus) -> bool {
-    // The first release that held an upgrade held the one to its own version.
-    let lowest = if newest(status) == FIRST_HELD_VERSION {
-        FIRST_HELD_VERSION - 1
-    } else {
-        FIRST_HELD_VERSION
-    };
-    (lowest..newest(status)).contains(&status.cluster_version)
-}
-
 fn nodes(status: &v1::UpgradeStatus) -> Map<String, Value> {
     let sorted = std::collections::BTreeMap::from_iter(&status.node_versions);
     sorted.into_iter().map(|(node, version)| (node_name(*node), (*version).into())).collect()
+}
+
+fn skippable_nodes(status: &v1::UpgradeStatus) -> Vec<String> {
+    status.skippable_nodes.iter().copied().map(node_name).collect()
 }
 
 /// Runs a subcommand of `vsctl cluster upgrade`.
@@ -69,15 +64,13 @@ pub(crate) async fn run(command: UpgradeCommand, app: &App) -> anyhow::Result<Ex
     let mut status = fetch_upgrade(app).await?;
 
     if matches!(command, UpgradeCommand::Finish) && status.cluster_version < newest(&status) {
-        let change = format!(
-            "raise the cluster version to {}, which prevents rollback to the previous release",
-            newest(&status)
-        );
+        let change = describe_finish(&status);
         if app.dry_run {
             app.ui.plan(&format!("plan: {change}"));
         } else {
             app.ui.confirm(&format!("{change}?")).await?;
-            status = app.query(v1::GetUpgradeRequest {}, rpc!(operations.finish_upgrade)).await?;
+            let request = v1::FinishUpgradeRequest { skipped_nodes: status.skippable_nodes };
+            status = app.query(request, rpc!(operations.finish_upgrade)).await?;
         }
     }
 
@@ -86,6 +79,18 @@ pub(crate) async fn run(command: UpgradeCommand, app: &App) -> anyhow::Result<Ex
         render_text(&row, status.raised_at_ms, style)
     })
     .map(|()| Exit::Ok)
+}
+
+/// What `finish` does, as the words of its question.
+fn describe_finish(status: &v1::UpgradeStatus) -> String {
+    let change = format!(
+        "raise the cluster version to {}, which prevents rollback to the previous release",
+        newest(status)
+    );
+    if status.skippable_nodes.is_empty() {
+        return change;
+    }
+    format!("{change} and locks out {} (down) until upgraded", skippable_nodes(status).join(", "))
 }
 
 fn render_text(row: &UpgradeRow, raised_at_ms: Option<u64>, style: &Style) -> String {
@@ -106,10 +111,14 @@ fn render_text(row: &UpgradeRow, raised_at_ms: Option<u64>, style: &Style) -> St
             )
         }
         None if older.is_empty() => "nothing: the upgrade is complete".to_owned(),
+        None if row.can_go_back && older == row.skippable_nodes => format!(
+            "upgrade {} (down), or go on without with `vsctl cluster upgrade finish`",
+            older.join(" ")
+        ),
         None => format!("upgrade {}, one at a time", older.join(" ")),
     };
     let back = if row.can_go_back {
-        "possible until the cluster version is raised, except for encrypted chunks"
+        "possible until the cluster version is raised"
     } else {
         "not possible"
     };

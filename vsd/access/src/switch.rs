@@ -40,7 +40,6 @@ pub(crate) async fn secure(
 ) -> Result<(), Failure> {
     // The read brings this node's state up to date.
     meta.read().await?;
-    meta.take_upgrade_step().await?;
 
     if let Some(hash) = admin_token {
         let account = AccountId::from_random(rand::random());

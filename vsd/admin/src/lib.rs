@@ -15,3 +15,4 @@ mod orders;
 pub mod service;
 mod settings;
 pub mod status;
+pub mod upgrade;

@@ -20,8 +20,8 @@ use crate::{
         read_check, safety::Safety,
     },
     node::Node,
-    nodes::upgrade::UpgradeTimer,
     status::events,
+    upgrade::timer::UpgradeTimer,
 };
 
 /// How long the checks of the disks may take.

@@ -2,7 +2,7 @@
 
 use std::{
     fs::{self, File},
-    io::{self, ErrorKind, Write},
+    io::{self, ErrorKind, Read},
     os::unix::fs::OpenOptionsExt,
     path::Path,
 };
@@ -17,21 +17,26 @@ pub const NO_INODES_HINT: &str =
 
 /// Replaces a file atomically and durably.
 pub fn write_atomically(dir: &Path, file: &str, text: &str) -> io::Result<()> {
-    write_with_mode(dir, file, text, 0o666)
+    write_with_mode(dir, file, text.as_bytes(), 0o666)
 }
 
 /// Replaces a file atomically and durably, and lets only its owner read it.
 pub fn write_secret(dir: &Path, file: &str, text: &str) -> io::Result<()> {
-    // A leftover file would keep the mode that it has.
-    remove_file_if_exists(dir, &format!("{file}.new"))?;
-    write_with_mode(dir, file, text, 0o600)
+    copy_secret(dir, file, text.as_bytes())
 }
 
-fn write_with_mode(dir: &Path, file: &str, text: &str, mode: u32) -> io::Result<()> {
+/// Like [`write_secret`], for content that need not fit into memory.
+pub fn copy_secret(dir: &Path, file: &str, content: impl Read) -> io::Result<()> {
+    // A leftover file would keep the mode that it has.
+    remove_file_if_exists(dir, &format!("{file}.new"))?;
+    write_with_mode(dir, file, content, 0o600)
+}
+
+fn write_with_mode(dir: &Path, file: &str, mut content: impl Read, mode: u32) -> io::Result<()> {
     let new = dir.join(format!("{file}.new"));
     let mut written =
         File::options().write(true).create(true).truncate(true).mode(mode).open(&new)?;
-    written.write_all(text.as_bytes())?;
+    io::copy(&mut content, &mut written)?;
     written.sync_all()?;
     fs::rename(&new, dir.join(file))?;
     File::open(dir)?.sync_all()

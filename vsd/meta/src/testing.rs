@@ -9,10 +9,7 @@ use vsd_base::{boxed, config::JournalMode};
 use vsd_core_state::{
     meta::{
         Command, UploadBegin,
-        table::{
-            COMMAND_VERSION, DirSpec, NodeSpec, OnDuplicate, Redundancy, Response, Role,
-            TrackOptions,
-        },
+        table::{DirSpec, NodeSpec, OnDuplicate, Redundancy, Response, Role, TrackOptions},
     },
     timing::Timing,
 };
@@ -29,7 +26,7 @@ use crate::{
 /// Nothing connects to it.
 const ADDR: &str = "127.0.0.1:7400";
 
-/// The metadata of a new library of one node, with every command of this build allowed.
+/// The metadata of a new library of one node.
 #[derive(Debug)]
 pub struct TempMeta {
     meta: Meta,
@@ -50,9 +47,8 @@ impl TempMeta {
         let meta = Meta::open(options).await.expect("an empty folder is opened");
 
         let node = meta.local().view().node(meta.node()).expect("readable").expect("registered");
-        let spec = NodeSpec { addr, version: NodeSpec::own_version(), ..node.spec };
+        let spec = NodeSpec { addr, ..node.spec };
         propose_accepted(&meta, Command::NodeUpdate { node: node.id, spec, dirs: vec![] }).await;
-        propose_accepted(&meta, Command::Upgrade { version: COMMAND_VERSION }).await;
 
         Self { meta, folder }
     }
@@ -100,7 +96,7 @@ pub(crate) fn options(dir: &Path) -> MetaOptions {
         addr: ADDR.to_owned(),
         zone: "default".to_owned(),
         roles: Role::REGISTERED.into(),
-        version: "0.1.0".to_owned(),
+        version: NodeSpec::own_version(),
     };
     let dirs = vec![DirSpec {
         key: Uuid::from_u128(1),

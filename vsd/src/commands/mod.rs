@@ -12,6 +12,7 @@ pub(crate) mod init;
 pub(crate) mod inspect;
 mod journal_access;
 pub(crate) mod lost_key;
+mod migration;
 mod new_chunk_dirs;
 pub(crate) mod new_key;
 mod node_info;

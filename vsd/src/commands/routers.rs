@@ -11,8 +11,8 @@ use vsd_admin::{
         probes::{self, Probes},
     },
     node::Node,
-    nodes::upgrade::UpgradeTimer,
     operations::OperationsService,
+    upgrade::timer::UpgradeTimer,
 };
 use vsd_base::{config::Config, logging, metrics::Metrics, web_address::WebAddress};
 use vsd_cluster::{

@@ -15,7 +15,7 @@ use vs_client::{
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
 use vsd_access::{logins::Logins, switch};
-use vsd_admin::{node::Node, nodes::upgrade::UpgradeTimer};
+use vsd_admin::{node::Node, upgrade::timer::UpgradeTimer};
 use vsd_base::{
     config::{Config, RememberedAddresses, node_spec},
     logging::init_logging,
@@ -85,6 +85,7 @@ use vsd_store::{
 
 use super::{
     file_owner::{FileOwner, check_access},
+    migration::{check_raft_runs, unnoticed_disk_fault, wait_until_migrated},
     node_info::local_node_info,
     routers::{NodeCounters, routers},
     services::{Parts, start_services},
@@ -202,7 +203,6 @@ async fn run_node(
             if let Some(marker) = marker {
                 marker.keep_updated(data.identity.cluster, meta.clone());
             }
-            raise_version_if_due(&meta).await;
             ephemeral::warn_if_permanent(config, &meta);
             let _ = gate.routers.set(ready_routers);
             running.serving.notify_one();
@@ -320,9 +320,10 @@ impl RunningNode {
             Some(faults) => open_faulty(path, Some(lock), faults.clone()),
             None => RealDisk::new(path, Some(lock)),
         };
-        let (store, registration) =
+        let (store, mut registration) =
             open_storage_dirs(config, data, meta, &keys, &open_disk).await?;
         absent_dirs::record(&data.meta(), meta, &store)?;
+        wait_until_migrated(meta, &config.node.data_dir, &mut registration).await?;
         switch::secure_if_exposed(config, meta).await?;
         let store = Arc::new(store);
         let given_up = GivenUpKeeper::open(meta.clone(), store.clone(), keys.clone(), &data.meta());
@@ -515,13 +516,7 @@ async fn wait_for_log(config: &Config, meta: &Meta) -> Result<(), Failure> {
     let mut warn = tokio::time::interval(LOG_WAIT_WARN_INTERVAL);
     warn.tick().await;
     loop {
-        if let Some(why) = meta.fatal_error() {
-            return Err(Failure::new(
-                ErrorCode::Internal,
-                "this node's metadata service has stopped",
-            )
-            .because(why));
-        }
+        check_raft_runs(meta)?;
         if meta.is_initialized() {
             return Ok(());
         }
@@ -687,27 +682,13 @@ async fn report_failed_fsyncs(
     }
 }
 
-/// Raises the command version before any request is answered. A new library begins at the lowest
-/// version, and its leader raises that a moment later, but a script's first command may be quicker.
-async fn raise_version_if_due(meta: &Meta) {
-    if meta.leader_term().is_some()
-        && let Err(failure) = meta.take_upgrade_step().await
-    {
-        tracing::warn!(%failure, "cannot raise the command version; will retry");
-    }
-}
-
 /// Why the process has to be started again, once it has.
 async fn wait_for_fatal_error(meta: &Meta, restart_needed: &Notify) -> Failure {
     let stopped = async {
         loop {
-            if let Some(why) = meta.fatal_error() {
-                return Failure::new(
-                    ErrorCode::Internal,
-                    "this node's metadata service has stopped",
-                )
-                .because(why)
-                .hint("acknowledged changes are safe: fix the cause and start vsd again");
+            if let Err(failure) = check_raft_runs(meta) {
+                return failure
+                    .hint("acknowledged changes are safe: fix the cause and start vsd again");
             }
             if let Err(failure) =
                 ephemeral::check_not_removed(meta).and(meta.check_not_rolled_back())
@@ -722,11 +703,7 @@ async fn wait_for_fatal_error(meta: &Meta, restart_needed: &Notify) -> Failure {
     };
     tokio::select! {
         failure = stopped => failure,
-        () = restart_needed.notified() => {
-            Failure::new(ErrorCode::DataDir, "the cluster has recorded a disk fault on this node")
-                .because("this node started without a quorum and was unaware of the fault")
-                .hint("start vsd again")
-        }
+        () = restart_needed.notified() => unnoticed_disk_fault(),
     }
 }
 

@@ -20716,6 +20716,12 @@ pub struct Check {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetUpgradeRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FinishUpgradeRequest {
+    /// Nodes with an older vsd that the upgrade does not wait for, if they are down. They cannot come back until they are upgraded.
+    #[prost(uint64, repeated, tag = "1")]
+    pub skipped_nodes: ::prost::alloc::vec::Vec<u64>,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct UpgradeStatus {
     #[prost(uint32, tag = "1")]
@@ -20726,6 +20732,9 @@ pub struct UpgradeStatus {
     /// When the cluster version rises by itself, if all nodes are ready for that.
     #[prost(uint64, optional, tag = "3")]
     pub raised_at_ms: ::core::option::Option<u64>,
+    /// The nodes that have an older vsd and are down.
+    #[prost(uint64, repeated, tag = "4")]
+    pub skippable_nodes: ::prost::alloc::vec::Vec<u64>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SaveSnapshotRequest {}
@@ -20995,7 +21004,7 @@ pub mod operations_client {
         /// Raises the cluster version now.
         pub async fn finish_upgrade(
             &mut self,
-            request: impl tonic::IntoRequest<super::GetUpgradeRequest>,
+            request: impl tonic::IntoRequest<super::FinishUpgradeRequest>,
         ) -> std::result::Result<tonic::Response<super::UpgradeStatus>, tonic::Status> {
             self.inner
                 .ready()
@@ -21191,7 +21200,7 @@ pub mod operations_server {
         /// Raises the cluster version now.
         async fn finish_upgrade(
             &self,
-            request: tonic::Request<super::GetUpgradeRequest>,
+            request: tonic::Request<super::FinishUpgradeRequest>,
         ) -> std::result::Result<tonic::Response<super::UpgradeStatus>, tonic::Status>;
         /// Server streaming response type for the SaveSnapshot method.
         type SaveSnapshotStream: tonic::codegen::tokio_stream::Stream<
@@ -21533,7 +21542,7 @@ pub mod operations_server {
                     struct FinishUpgradeSvc<T: Operations>(pub Arc<T>);
                     impl<
                         T: Operations,
-                    > tonic::server::UnaryService<super::GetUpgradeRequest>
+                    > tonic::server::UnaryService<super::FinishUpgradeRequest>
                     for FinishUpgradeSvc<T> {
                         type Response = super::UpgradeStatus;
                         type Future = BoxFuture<
@@ -21542,7 +21551,7 @@ pub mod operations_server {
                         >;
                         fn call(
                             &mut self,
-                            request: tonic::Request<super::GetUpgradeRequest>,
+                            request: tonic::Request<super::FinishUpgradeRequest>,
                         ) -> Self::Future {
                             let inner = Arc::clone(&self.0);
                             let fut = async move {

@@ -11,7 +11,7 @@ use vsd_core_cluster::{
 use vsd_core_state::{
     meta::{
         Command, TableError,
-        apply::{is_housekeeping_due, next_upgrade_step},
+        apply::is_housekeeping_due,
         table::{LeaderTerm, Response, Role, SettingName},
     },
     raft::{
@@ -25,7 +25,6 @@ use super::{Node, TIMING, shared_node::SharedNode};
 
 /// Housekeeping steps between two ticks.
 const STEPS_MAX: u32 = 20;
-const UPGRADE_DELAY_S_MAX: u64 = 60;
 /// How often members and layout are checked.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// A learner may vote when it is at most this many entries behind.
@@ -57,13 +56,6 @@ impl Node {
     }
 
     async fn housekeep(&self) {
-        // not at once, so that videos are stored by both command versions
-        let step = next_upgrade_step(&**self.replica().tables()).ok().flatten();
-        if let Some(step) = step
-            && self.now().as_secs() >= self.world.seed() % UPGRADE_DELAY_S_MAX
-        {
-            let _ = self.propose(step).await;
-        }
         for _ in 0..STEPS_MAX {
             if !is_housekeeping_due(&**self.replica().tables()).unwrap_or(false) {
                 break;

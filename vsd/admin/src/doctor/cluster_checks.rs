@@ -3,6 +3,7 @@
 
 use std::{collections::BTreeSet, time::Duration};
 
+use vs_core::version::COMMAND_VERSION;
 use vs_core::{
     id::NodeId,
     state::NodeState,
@@ -11,7 +12,7 @@ use vs_core::{
 };
 use vs_wire::{WorkStatus, v1};
 use vsd_base::{call::Call, system::wall_ms};
-use vsd_core_state::meta::table::{COMMAND_VERSION, JobState, Role};
+use vsd_core_state::meta::table::{JobState, Role};
 
 use super::{
     backup_checks,

@@ -74,10 +74,11 @@ impl Operations for OperationsService {
 
     async fn finish_upgrade(
         &self,
-        request: Request<v1::GetUpgradeRequest>,
+        request: Request<v1::FinishUpgradeRequest>,
     ) -> Reply<v1::UpgradeStatus> {
-        let (call, _) = split(request)?;
-        reply(self.upgrade.finish(&call).await)
+        let (call, request) = split(request)?;
+        let skipped = request.skipped_nodes.into_iter().map(NodeId).collect();
+        reply(self.upgrade.finish(&call, &skipped).await)
     }
 
     async fn save_snapshot(

@@ -10,4 +10,3 @@ pub(crate) mod membership;
 mod replicas;
 pub(crate) mod single_copy;
 mod size;
-pub mod upgrade;

@@ -6,6 +6,7 @@ use std::{
 };
 
 use futures::future::join_all;
+use vs_core::version::COMMAND_VERSION;
 use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
@@ -14,7 +15,6 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_base::boxed;
-use vsd_core_state::meta::table::COMMAND_VERSION;
 use vsd_meta::service::PeerError;
 
 use crate::service::AdminService;

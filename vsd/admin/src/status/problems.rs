@@ -9,6 +9,7 @@
 
 use std::{fmt::Display, time::Duration};
 
+use vs_core::version::COMMAND_VERSION;
 use vs_core::{
     id::NodeId,
     state::NodeState,
@@ -20,8 +21,8 @@ use vsd_core_cluster::repair::waiting::is_waiting_list;
 use vsd_core_state::meta::{
     TableError, View,
     table::{
-        COMMAND_VERSION, DirRecord, DirState, JobRecord, Role, UpgradeRecord, UploadPhase,
-        UploadRecord, notes::OperatorNotes, sinks::SinkRecord,
+        DirRecord, DirState, JobRecord, Role, UpgradeRecord, UploadPhase, UploadRecord,
+        notes::OperatorNotes, sinks::SinkRecord,
     },
 };
 
@@ -223,19 +224,19 @@ pub(crate) fn of_versions(upgrade: UpgradeRecord, members: &[&v1::NodeInfo]) -> 
     let mut problems = Vec::new();
     for node in members.iter().filter(|node| node.command_version < COMMAND_VERSION) {
         let what = format!("{} runs an older vsd", NodeId(node.id));
-        problems.push(Problem::warning(
-            Subject::Versions,
-            what,
-            "new features are disabled until it is upgraded",
-        ));
+        let remedy = if upgrade.is_current() {
+            "upgrade it before you start it, or remove it"
+        } else if node.status() == NodeState::Down {
+            "upgrade it, or go on without it: `vsctl cluster upgrade finish`"
+        } else {
+            "upgrade it, so that the cluster version can rise"
+        };
+        problems.push(Problem::warning(Subject::Versions, what, remedy));
     }
-    if upgrade.can_go_back() {
-        let what = "nodes can still be downgraded to the previous release";
-        problems.push(Problem::warning(
-            Subject::ClusterVersion,
-            what,
-            "see `vsctl cluster upgrade status` for the deadline",
-        ));
+    if !upgrade.is_current() {
+        let what = "the upgrade is not finished";
+        let remedy = "see `vsctl cluster upgrade status`";
+        problems.push(Problem::warning(Subject::ClusterVersion, what, remedy));
     }
     problems
 }

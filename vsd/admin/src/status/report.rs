@@ -8,12 +8,12 @@ use vs_wire::v1::{self, ShrinkState, VideoStatus};
 use vsd_base::{boxed, rpc::to_wall_ms, system::wall_ms};
 use vsd_cluster::tier;
 use vsd_core_catalog::videos::Catalog;
-use vsd_core_cluster::derive::policy::is_deriving_on;
+use vsd_core_cluster::derive::policy::{is_deriving_on, is_shrinking_paused};
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
         TableError, View,
-        table::{JobKind, JobState, Placed, Role, Scope, SettingName, videos::folder_in},
+        table::{JobState, Placed, Role, Scope, SettingName, videos::folder_in},
     },
 };
 use vsd_library::{
@@ -302,8 +302,5 @@ fn shrink_state(view: &View<'_>) -> Result<ShrinkState, TableError> {
         return Ok(ShrinkState::Off);
     }
 
-    let jobs = view.jobs(None, PAGE_ITEMS_MAX)?;
-    let is_paused =
-        jobs.iter().any(|job| (job.kind, job.state) == (JobKind::Shrink, JobState::Paused));
-    Ok(if is_paused { ShrinkState::Paused } else { ShrinkState::Running })
+    Ok(if is_shrinking_paused(view)? { ShrinkState::Paused } else { ShrinkState::Running })
 }

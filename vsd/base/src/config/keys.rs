@@ -453,7 +453,7 @@ impl Default for MetadataConfig {
     fn default() -> Self {
         Self {
             snapshot_entries: 20_000,
-            upgrade_delay: HumanDuration(Duration::from_secs(7 * 86_400)),
+            upgrade_delay: HumanDuration(Duration::ZERO),
             // some heartbeats and a slow sync
             election_timeout: HumanDuration(Duration::from_millis(400)),
             journal: JournalMode::Auto,

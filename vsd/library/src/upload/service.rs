@@ -64,10 +64,6 @@ impl Uploader {
             return self.begin_elsewhere(call, request).await;
         }
 
-        // The first upload into a new library may be quicker than the leader's own upgrade, and
-        // needs it for its sidecars.
-        self.meta().take_upgrade_step().await?;
-
         // A repeated call may come after the repair, when the video is no longer damaged.
         if !request.repairs.is_empty() {
             let upload = upload_id(&request.upload)?;

@@ -12,7 +12,6 @@ use tokio::{
     sync::{OwnedSemaphorePermit, mpsc, oneshot},
     time::timeout,
 };
-use vs_core::feature::Feature;
 use vsd_base::system::wall_ms;
 use vsd_core_state::{
     meta::{Command, CommandEntry, table::Response},
@@ -22,7 +21,6 @@ use vsd_core_state::{
 use super::{
     clock::LeaderClock,
     gather::gather,
-    state::StateStore,
     types::{MetaError, Raft},
 };
 
@@ -47,10 +45,8 @@ pub(super) struct Proposal {
 impl Proposal {
     /// The state store acts on the entries of marks and upgrades, and batches do not nest.
     fn needs_own_entry(&self) -> bool {
-        matches!(
-            self.entry.command,
-            Command::Mark | Command::Upgrade { .. } | Command::Batch { .. }
-        )
+        let command = &self.entry.command;
+        command.is_upgrade() || matches!(command, Command::Mark | Command::Batch { .. })
     }
 }
 
@@ -58,21 +54,11 @@ impl Proposal {
 /// queue.
 pub(super) async fn write_batches(
     raft: Raft,
-    state: StateStore,
     clock: LeaderClock,
     mut queue: mpsc::UnboundedReceiver<Proposal>,
 ) {
     let mut waiting = Vec::new();
-    let mut has_batches = false;
     while let callers @ 1.. = queue.recv_many(&mut waiting, usize::MAX).await {
-        // Each command gets its own entry until the cluster's command version has batches.
-        has_batches = has_batches
-            || state
-                .read()
-                .view()
-                .upgrade()
-                .is_ok_and(|upgrade| upgrade.supports(Feature::Batches));
-
         if !waiting.iter().all(|proposal| is_upkeep(&proposal.entry.command)) {
             write_idle_time(&raft, &clock).await;
         }
@@ -80,10 +66,10 @@ pub(super) async fn write_batches(
         let mut proposals = waiting.drain(..).peekable();
         let mut last_commit = None;
         while let Some(first) = proposals.next() {
-            let mut room = if has_batches && !first.needs_own_entry() {
-                BATCH_BYTES_MAX.saturating_sub(first.bytes)
-            } else {
+            let mut room = if first.needs_own_entry() {
                 0
+            } else {
+                BATCH_BYTES_MAX.saturating_sub(first.bytes)
             };
             let mut batch = vec![first];
             while let Some(next) =
@@ -97,9 +83,7 @@ pub(super) async fn write_batches(
 
         // Let the next batch fill while this one commits. The callers get the outcome from
         // `commit`, so it is not needed here.
-        if let Some(commit) = last_commit
-            && has_batches
-        {
+        if let Some(commit) = last_commit {
             let _ = timeout(COMMIT_WAIT, commit).await;
             gather(callers, || queue.len()).await;
         }

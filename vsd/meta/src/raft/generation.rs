@@ -38,7 +38,7 @@ use vs_core::{
 use vsd_base::opaque_debug;
 use vsd_core_catalog::videos::Catalog;
 use vsd_core_state::meta::{
-    AssetChanges, Command, KvPair, KvStore, TableError, Txn, View, apply::apply, table::Response,
+    AssetChanges, KvPair, KvStore, TableError, Txn, View, apply::apply, table::Response,
 };
 
 use super::{
@@ -229,8 +229,7 @@ impl Generation {
 
                     // Builds of different command versions may have encoded the same change
                     // differently, so an upgrade restarts the chain.
-                    let is_upgrade = matches!(command.command, Command::Upgrade { .. });
-                    if is_upgrade && matches!(answer, Response::Done) {
+                    if command.command.is_upgrade() && matches!(answer, Response::Done) {
                         chain = [0; 32];
                     }
                     chain = extend_chain(chain, entry.log_id.index, &writes);

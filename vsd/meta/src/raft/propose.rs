@@ -19,8 +19,7 @@ use vs_wire::v1;
 use vsd_base::{call::CommandOrigin, system::wall_ms};
 use vsd_core_state::meta::{
     Command, CommandEntry,
-    apply::blocked_by_old_node,
-    table::{ClientId, Response, upgrade::BASE_COMMAND_VERSION},
+    table::{ClientId, Response},
 };
 
 use super::{
@@ -124,7 +123,7 @@ impl Proposals {
         threads: Handle,
     ) -> Self {
         let (queue, queued) = mpsc::unbounded_channel();
-        threads.spawn(write_batches(raft, state.clone(), clock, queued));
+        threads.spawn(write_batches(raft, clock, queued));
         Self {
             queue,
             leadership,
@@ -146,9 +145,7 @@ impl Proposals {
         origin: CommandOrigin,
         command: Command,
     ) -> Result<Response, MetaError> {
-        if command.version() > BASE_COMMAND_VERSION
-            && let Some(rejection) = blocked_by_old_node(self.state.read().tables(), &command)?
-        {
+        if let Some(rejection) = self.state.read().view().refusal_of_version(command.version())? {
             return Ok(Response::Rejected(rejection));
         }
 

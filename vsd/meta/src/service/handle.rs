@@ -32,7 +32,7 @@ use vsd_core_state::{
     access::audit::{subject_of, target_of},
     meta::{
         Command, CommandEntry, LayoutCache, Txn,
-        apply::{apply, next_upgrade_step},
+        apply::apply,
         global_log_index,
         table::{LeaderTerm, Response},
     },
@@ -181,17 +181,6 @@ impl Meta {
     pub async fn change_as_node(&self, command: impl Into<Command>) -> Result<StateRead, Failure> {
         self.propose(command.into()).await?.into_result()?;
         Ok(self.read().await?)
-    }
-
-    /// Takes the next step towards this build's command version, if this node's state calls for
-    /// one. The leader does that by itself, but a moment later.
-    #[boxed]
-    pub async fn take_upgrade_step(&self) -> Result<(), Failure> {
-        let step = next_upgrade_step(self.local().tables())?;
-        if let Some(step) = step {
-            self.change_as_node(step).await?;
-        }
-        Ok(())
     }
 
     /// The state, with everything that was acknowledged before this call.

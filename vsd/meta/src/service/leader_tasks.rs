@@ -29,7 +29,6 @@ use vsd_core_cluster::{
 use vsd_core_state::{
     meta::{
         Command, LayoutCache, TableError,
-        apply::next_upgrade_step,
         table::{NodeRecord, Role, SettingName},
     },
     raft::voters::{self, ClusterMember, MembershipChange},
@@ -53,7 +52,7 @@ const EPHEMERAL_START_MAX: Duration = Duration::from_secs(120);
 /// A learner that lags by no more entries than this may vote.
 const LAG_MAX: u64 = 200;
 
-/// Keeps the command version, the voters and the layout up to date while this node leads.
+/// Keeps the voters and the layout up to date while this node leads.
 #[derive(Clone)]
 pub(crate) struct LeaderTasks {
     pub(crate) raft: Raft,
@@ -87,9 +86,6 @@ impl LeaderTasks {
                 continue;
             }
 
-            if let Err(error) = self.upgrade().await {
-                warnings.warn(&error, "cannot raise the command version; will retry");
-            }
             if let Err(error) = self.remove_dead_ephemeral_nodes(&mut first_seen).await {
                 warnings.warn(&error, "cannot remove an ephemeral node; will retry");
             }
@@ -100,12 +96,6 @@ impl LeaderTasks {
                 warnings.warn(&error, "cannot change the layout; will retry");
             }
         }
-    }
-
-    /// Takes a step towards this build's command version, once all nodes have it.
-    async fn upgrade(&self) -> Result<(), MetaError> {
-        let Some(step) = next_upgrade_step(self.state.read().tables())? else { return Ok(()) };
-        self.proposals.propose(CommandOrigin::Node, step).await.map(drop)
     }
 
     /// `first_seen` says since when this leader knows of each. A new node counts as down until its first

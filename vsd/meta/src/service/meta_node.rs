@@ -16,12 +16,13 @@ use vs_core::{
     error::ErrorCode,
     id::{ClusterId, NodeId},
     unit::millis,
+    version::COMMAND_VERSION,
 };
 use vs_wire::v1;
 use vsd_base::{boxed, call::CommandOrigin, config::JournalMode};
 use vsd_core_cluster::cluster::FullNodeReport;
 use vsd_core_state::{
-    meta::{Command, LayoutCache, table::COMMAND_VERSION},
+    meta::{Command, LayoutCache},
     timing::Timing,
 };
 
@@ -322,11 +323,15 @@ impl MetaNode {
         if let OpenMode::Bootstrap(first) = &options.mode
             && self.state.read().view().cluster().map_err(|error| failed(&error))?.is_none()
         {
-            let answer = self.proposals.propose(CommandOrigin::Node, (**first).clone()).await;
-            answer
-                .map_err(|error| failed(&error))?
-                .into_result()
-                .map_err(|error| failed(&error))?;
+            let raise =
+                Command::VersionRaise { version: COMMAND_VERSION, skipped: BTreeSet::new() };
+            for command in [(**first).clone(), raise] {
+                let answer = self.proposals.propose(CommandOrigin::Node, command).await;
+                answer
+                    .map_err(|error| failed(&error))?
+                    .into_result()
+                    .map_err(|error| failed(&error))?;
+            }
         }
         Ok(())
     }

@@ -5,6 +5,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use vs_core::version::COMMAND_VERSION;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
@@ -15,7 +16,6 @@ use vsd_core_cluster::journal::{
     position::{Divergence, LogPosition},
     replay::Replay,
 };
-use vsd_core_state::meta::table::COMMAND_VERSION;
 use vsd_meta::raft::{
     rollback::Rollback,
     staged::{SalvagedMetadata, StagedMetadata, StagedSummary},

@@ -7,7 +7,7 @@ use vsd_core_state::{
     access::caller::TokenHolder,
     meta::begin_incarnation,
     meta::table::{AuditEntry, AuditFacts, TlsStage, TokenRecord},
-    testing::{TestMeta, code, upgrade::upgraded, video_id},
+    testing::{TestMeta, code, video_id},
 };
 
 use super::*;
@@ -31,7 +31,7 @@ impl Recovered {
         let open_tokens = Some(v1::IdList { ids: vec![Hash([1; 32]).short()] });
         let saved =
             v1::CloseAgainRequest { saved_at_ms: LATE_MS, open_tokens, ..Default::default() };
-        let mut library = Self { meta: upgraded(), saved, caller: Caller::AuthDisabled };
+        let mut library = Self { meta: TestMeta::new(), saved, caller: Caller::AuthDisabled };
 
         let changes =
             AccountChanges { role: Some(AccountRole::Operator), ..AccountChanges::default() };

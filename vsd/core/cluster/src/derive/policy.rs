@@ -2,13 +2,13 @@
 
 use vs_core::{
     feature::Feature,
-    limit::TRACKS_MAX,
+    limit::{PAGE_ITEMS_MAX, TRACKS_MAX},
     manifest::{Track, TrackKind},
     media::rendition::Rendition,
 };
 use vsd_core_state::meta::{
     TableError, View,
-    table::{AssetRecord, SettingName},
+    table::{AssetRecord, JobKind, JobState, SettingName},
 };
 
 /// An original stays stored unless deriving saves this part of it.
@@ -21,6 +21,15 @@ const SAVING_DIVISOR: u64 = 4;
 pub fn is_deriving_on(view: &View<'_>) -> Result<bool, TableError> {
     Ok(view.upgrade()?.supports(Feature::DerivedOriginals)
         && view.setting(SettingName::OriginalsDerive)? > 0)
+}
+
+/// Whether stored originals stay as they are for now, although new ones may be derived.
+///
+/// # Errors
+/// When the tables cannot be read.
+pub fn is_shrinking_paused(view: &View<'_>) -> Result<bool, TableError> {
+    let jobs = view.jobs(None, PAGE_ITEMS_MAX)?;
+    Ok(jobs.iter().any(|job| (job.kind, job.state) == (JobKind::Shrink, JobState::Paused)))
 }
 
 /// Whether a track was copied from the original. A transcoded one has none of its bytes.

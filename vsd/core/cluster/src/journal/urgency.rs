@@ -63,7 +63,11 @@ fn is_urgent(command: &Command) -> bool {
         Channel { .. } | Playlist { .. } | Chat { .. } => true,
 
         // Changes of the cluster.
-        Bootstrap { .. } | Upgrade { .. } | LayoutSet { .. } | ClusterSizeAccept => true,
+        Bootstrap { .. }
+        | Upgrade { .. }
+        | VersionRaise { .. }
+        | LayoutSet { .. }
+        | ClusterSizeAccept => true,
         NodeJoin { .. } | NodeJoinEphemeral { .. } | NodeReadmit { .. } | NodeRejoin { .. } => true,
         NodeUpdate { .. } | NodeSet { .. } | NodeSetDesiredState { .. } | NodeRemove { .. } => true,
         NodeHide { .. } | JobControl { .. } | MovesStop { .. } | MovesStart => true,

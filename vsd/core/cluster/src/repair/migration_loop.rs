@@ -53,7 +53,6 @@ impl<S: NodeHost> Repairer<S> {
         shrinking: &mut ShrinkHistory,
     ) -> Result<Duration, MigrationError> {
         let timing = self.host.timing();
-        shrinking.watch_version(&self.host)?;
         let Some((context, state)) = self.load_context().await? else {
             *memory = MigrationHistory::default();
             return Ok(timing.migration_scan);

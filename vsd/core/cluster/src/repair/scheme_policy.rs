@@ -325,7 +325,7 @@ mod tests {
     use vs_core::unit::DAY_MS;
     use vsd_core_state::{
         meta::{Command, CommandEntry, table::LeaderTerm},
-        testing::{TestMeta, begin, upgrade::upgraded, video_id},
+        testing::{TestMeta, begin, video_id},
     };
 
     use super::*;
@@ -484,7 +484,7 @@ mod tests {
 
     #[test]
     fn a_video_that_was_popular_cools_down_once_a_whole_window_has_been_counted() {
-        let mut meta = upgraded();
+        let mut meta = TestMeta::new();
         meta.upload(1, 1);
         let asset = meta.view().video(video_id(1)).expect("readable").expect("listed").asset;
         meta.run(Command::SettingSet { name: SettingName::PolicyViewDays, value: 1 });

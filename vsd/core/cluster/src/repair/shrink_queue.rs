@@ -8,7 +8,7 @@
 use std::{collections::BTreeMap, sync::atomic::Ordering::Relaxed, time::Duration};
 
 use futures::FutureExt;
-use vs_core::{error::Failure, feature::Feature, id::AssetId, limit::PAGE_ITEMS_MAX};
+use vs_core::{error::Failure, id::AssetId, limit::PAGE_ITEMS_MAX};
 use vsd_core_state::meta::{
     Command, TableError,
     table::{
@@ -47,35 +47,8 @@ pub(super) struct ShrinkHistory {
     /// Assets whose shrinking failed, and when they are tried again.
     retry_at: BTreeMap<AssetId, Duration>,
     shrinkable: AssetSelection,
-    version: SeenVersion,
     /// The job's log says why it does not advance.
     has_noted_waiting: bool,
-}
-
-/// What this node has seen of the cluster version of a library that has videos.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum SeenVersion {
-    #[default]
-    NeverTooOld,
-    TooOld,
-    RisenAt(Duration),
-}
-
-impl ShrinkHistory {
-    /// `originals.derive` can be set only once the cluster version has risen. So shrinking begins a
-    /// while after that, in which an operator can turn it off.
-    pub(super) fn watch_version(&mut self, host: &impl NodeHost) -> Result<(), TableError> {
-        let state = host.local_state();
-        let view = state.view();
-        if view.upgrade()?.supports(Feature::DerivedOriginals) {
-            if self.version == SeenVersion::TooOld {
-                self.version = SeenVersion::RisenAt(host.now());
-            }
-        } else if !view.assets(None, 1)?.is_empty() {
-            self.version = SeenVersion::TooOld;
-        }
-        Ok(())
-    }
 }
 
 /// What has become of an asset in one turn.
@@ -115,14 +88,6 @@ impl<S: NodeHost> Repairer<S> {
         history: &mut ShrinkHistory,
     ) -> Result<bool, MigrationError> {
         let retry_delay = self.host.timing().migration_retry;
-        let is_too_early = match history.version {
-            SeenVersion::NeverTooOld => false,
-            SeenVersion::TooOld => true,
-            SeenVersion::RisenAt(at) => self.since(at) < retry_delay,
-        };
-        if is_too_early {
-            return Ok(false);
-        }
 
         let started_at = self.host.now();
         history.retry_at.retain(|_, at| *at > started_at);

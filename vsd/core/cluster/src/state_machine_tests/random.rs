@@ -26,7 +26,7 @@ use vsd_core_state::{
         ORIGINAL_BYTES, TestMeta, begin, bootstrap, commit, content_hash, desired_layout,
         invariant, join, put, spec, track_acts, track_of,
         tracks::{self, written},
-        upgrade, upload_id, video_id,
+        upload_id, video_id,
     },
 };
 
@@ -539,13 +539,13 @@ proptest! {
 
     #[test]
     fn the_catalog_follows_the_state(acts in vec(act(), 1..60)) {
-        check_catalog(upgrade::upgraded(), &acts);
+        check_catalog(TestMeta::new(), &acts);
     }
 
     #[test]
     fn a_batch_does_what_its_commands_do_alone(acts in vec(act(), 1..40)) {
-        let mut alone = upgrade::upgraded();
-        let mut together = upgrade::upgraded();
+        let mut alone = TestMeta::new();
+        let mut together = TestMeta::new();
         let mut entries = Vec::new();
         let mut responses = Vec::new();
         for act in &acts {

@@ -20,12 +20,12 @@ use vsd_core_cluster::{
     cluster::{MetaState, NodeHost, Unavailable},
     derive::{
         error::NotDerived,
-        policy::{expected_saving, is_deriving_on, sources_among},
+        policy::{expected_saving, is_deriving_on, is_shrinking_paused, sources_among},
         proof::ProofMethod,
     },
 };
 use vsd_core_state::meta::{
-    Command,
+    Command, TableError, View,
     command::TrackReplacement,
     table::{AssetRecord, JobKind},
 };
@@ -194,6 +194,11 @@ struct Replaced {
     rest: Option<Track>,
 }
 
+/// A stored original stays so while shrinking is paused.
+fn may_derive(view: &View<'_>, original: &Track) -> Result<bool, TableError> {
+    Ok(is_deriving_on(view)? && (original.is_derived() || !is_shrinking_paused(view)?))
+}
+
 /// Derives the original from the new tracks, or else stores it as it is.
 async fn replace_original<W: MediaHost>(
     writer: &TrackWriter<'_, W>,
@@ -203,9 +208,8 @@ async fn replace_original<W: MediaHost>(
     let file = OriginalFile { writer, bytes: old.bytes, method: ProofMethod::Sha256 };
     let made = conversion.tracks_with(&[]);
 
-    let is_on =
-        is_deriving_on(&writer.host.node().local_state().view()).map_err(Unavailable::from)?;
-    if is_on && expected_saving(old.bytes, &made).is_some() {
+    let may_derive = may_derive(&writer.host.node().local_state().view(), old);
+    if may_derive.map_err(Unavailable::from)? && expected_saving(old.bytes, &made).is_some() {
         let sources = sources_among(&made);
         let expected = ExpectedFile { container: &old.codec, sha256: old.sha256, received: None };
         let deriving = async {

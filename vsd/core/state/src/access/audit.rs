@@ -84,7 +84,7 @@ pub fn subject_of(command: &Command) -> Option<String> {
         Command::JobControl { job, action } => format!("{job} {action:?}"),
         Command::SettingSet { name, value } => format!("{name} = {value}"),
         Command::SettingReset { name } => format!("{name} = default"),
-        Command::Upgrade { version } => format!("version {version}"),
+        Command::VersionRaise { version, .. } => format!("version {version}"),
         Command::BackupDone => "backup".to_owned(),
         Command::Stream { video, command } => format!("{video} {}", stream_change(command)?),
         Command::Chat { video, command } => format!("{video} {}", chat_change(command)?),

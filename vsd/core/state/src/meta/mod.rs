@@ -102,6 +102,7 @@ pub mod table;
 pub mod table_def;
 #[cfg(test)]
 pub mod test;
+mod upgrade;
 mod video_lookup;
 pub(crate) mod view;
 
@@ -128,5 +129,6 @@ pub use incarnation::{adopt_dir, begin_incarnation, global_log_index};
 pub use kv::{KvPair, KvStore, MemKvStore, TableError, Txn};
 pub use layout_cache::LayoutCache;
 pub use table::settings::SettingValue;
+pub use upgrade::UpgradeStep;
 pub use video_lookup::VideoMatch;
 pub use view::View;

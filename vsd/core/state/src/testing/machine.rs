@@ -13,6 +13,8 @@ use vs_core::{
         ChunkRef, MisplacedReplica, ORIGINAL_TRACK, Part, PartRef, Segment, StripeParity, Track,
         TrackKind,
     },
+    media::index::{FragmentRef, FragmentStart, IndexPage},
+    version::COMMAND_VERSION,
 };
 
 use crate::meta::{
@@ -55,11 +57,17 @@ pub struct TestMeta {
 }
 
 impl TestMeta {
-    /// Creates a state machine that is bootstrapped with node 1.
+    /// Creates a state machine that is bootstrapped with node 1, at this build's command version.
     pub fn new() -> Self {
+        Self::at_version(COMMAND_VERSION)
+    }
+
+    /// Like [`Self::new`], with the rules by which the log of an earlier version is applied.
+    pub fn at_version(version: u32) -> Self {
         let mut meta = Self::default();
         let node = Response::Node { node: NodeId(1), dirs: vec![vs_core::id::DirId(1)] };
         assert_eq!(meta.run(bootstrap()), node);
+        assert_eq!(meta.run(Command::Upgrade { version }), Response::Done);
         meta
     }
 
@@ -124,7 +132,7 @@ pub fn spec() -> NodeSpec {
         addr: "127.0.0.1:7400".to_owned(),
         zone: "default".to_owned(),
         roles: Role::REGISTERED.into(),
-        version: "0.1.0".to_owned(),
+        version: NodeSpec::own_version(),
     }
 }
 
@@ -425,4 +433,10 @@ pub fn original_stored(n: u8, ballot: Ballot, content: u8) -> Command {
 
 pub fn commit(n: u8, tracks: Vec<Track>, ballot: Ballot) -> Command {
     Command::Commit { upload: upload_id(n), ballot, tracks, source: None, failure: None }
+}
+
+pub fn index_put(asset: AssetId, track: Hash) -> Command {
+    let starts = [FragmentStart::Key, FragmentStart::RecoveryPoint, FragmentStart::Dependent];
+    let segments = vec![starts.map(|start| FragmentRef { offset: 1, time_us: 2, start }).into()];
+    Command::IndexPut { asset, pages: vec![IndexPage { track, no: 0, segments }] }
 }

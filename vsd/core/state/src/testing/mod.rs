@@ -6,6 +6,5 @@ mod machine;
 pub mod pieces;
 pub mod track_acts;
 pub mod tracks;
-pub mod upgrade;
 
 pub use machine::*;

@@ -9,7 +9,7 @@ use vs_core::{
 use super::{
     invariant,
     machine::{TestMeta, code, coded, content_hash, part, track_of},
-    upgrade,
+    machine::{index_put, spec},
 };
 use crate::meta::{
     Command, JobAction, View,
@@ -23,9 +23,9 @@ pub const JOB: JobId = JobId(1);
 
 /// An upgraded cluster of five nodes with one video, of which a replica is missing.
 pub fn with_video() -> TestMeta {
-    let mut meta = upgrade::upgraded();
+    let mut meta = TestMeta::new();
     for key in 2..=5 {
-        meta.run(Command::NodeJoin { key: Uuid::from_u128(key), spec: upgrade::new_spec() });
+        meta.run(Command::NodeJoin { key: Uuid::from_u128(key), spec: spec() });
     }
     meta.set_layout(&[1, 2, 3, 4, 5]);
     assert_eq!(meta.upload(1, 1), ASSET);
@@ -95,7 +95,7 @@ pub fn write(meta: &TestMeta, name: &'static str, content: u8) -> Vec<Command> {
     let record = meta.asset(ASSET);
     let mut all =
         put_and_commit(meta.view(), &record, record.highest_version, name, content).to_vec();
-    all.insert(1, upgrade::index_put(ASSET, content_hash(content)));
+    all.insert(1, index_put(ASSET, content_hash(content)));
     all
 }
 

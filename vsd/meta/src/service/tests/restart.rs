@@ -1,7 +1,7 @@
 //! Acknowledged writes survive restarts, snapshots and log purges.
 
 use openraft::ServerState;
-use vsd_core_state::meta::table::COMMAND_VERSION;
+use vs_core::version::COMMAND_VERSION;
 
 use super::*;
 use crate::raft::{generation::StateRead, propose, types::MetaError};

@@ -1,14 +1,14 @@
 use vs_core::id::VideoId;
 use vsd_core_state::{
     meta::{Command, begin_incarnation},
-    testing::{TestMeta, code, upgrade::upgraded, video_id},
+    testing::{TestMeta, code, video_id},
 };
 
 use super::*;
 
 /// Returns a library that has uploaded these videos.
 fn library_of(videos: &[u8]) -> TestMeta {
-    let mut library = upgraded();
+    let mut library = TestMeta::new();
     for video in videos {
         library.upload(*video, *video);
     }

@@ -74,7 +74,6 @@ use context::{ApplyContext, ApplyError, ApplyResult, reject};
 
 pub use housekeep::is_housekeeping_due;
 pub use jobs::MIGRATION_HOLD_MS;
-pub use upgrade::{blocked_by_old_node, held_upgrade_step, next_upgrade_step};
 
 /// Applies one entry. If it is a retry in a client session, returns the earlier response (CON-3).
 ///
@@ -177,6 +176,7 @@ impl ApplyContext<'_, '_> {
             NodeReadmit { node, addr, key } => self.node_readmit(*node, addr, *key),
             NodeRejoin { key, spec, previous } => self.node_rejoin(*key, spec, *previous),
             Upgrade { version } => self.upgrade(*version),
+            VersionRaise { version, skipped } => self.version_raise(*version, skipped),
             Batch { entries } => self.batch(entries),
             Mark => Ok(Response::Marked { index: self.index }),
             ClientOpen { client } => self.client_open(*client),

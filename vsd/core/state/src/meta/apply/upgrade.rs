@@ -1,93 +1,70 @@
-//! Raises the command version of the cluster, and keeps commands out of the log that a node cannot
-//! apply.
+//! Raises the command version of the cluster, and keeps builds out that are older than it.
+
+use std::collections::BTreeSet;
 
 use vs_core::{
     feature::Feature,
-    limit::{FIRST_HELD_VERSION, PAGE_ITEMS_MAX},
+    id::{JobId, NodeId},
+    limit::PAGE_ITEMS_MAX,
 };
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
-use crate::meta::{
-    command::Command,
-    kv::{KvStore, TableError},
-    table::{
-        journal,
-        nodes::{self, NodeSpec},
-        rejection::{Reason, Rejection},
-        response::Response,
-        upgrade::{COMMAND_VERSION, Upgrade, UpgradeRecord},
-        videos,
-    },
-    view::View,
+use crate::meta::table::{
+    counters::{self, Counter},
+    jobs::{JobKind, JobNote, JobRecord, JobState},
+    journal,
+    nodes::{self, NodeSpec},
+    rejection::Reason,
+    response::Response,
+    upgrade::{Upgrade, UpgradeRecord},
+    videos,
 };
-
-/// Why a command must not be proposed yet: a node that cannot decode an entry stops following the
-/// log.
-///
-/// # Errors
-/// When the tables cannot be read.
-pub fn blocked_by_old_node(
-    tables: &dyn KvStore,
-    command: &Command,
-) -> Result<Option<Rejection>, TableError> {
-    let needed = command.version();
-
-    // A node that has lost its log cannot announce its upgrade, and never reads that log again.
-    let is_replaced =
-        |node| matches!(command, Command::NodeRejoin { previous, .. } if *previous == node);
-    let mut readers =
-        nodes::all(tables)?.into_iter().filter(|node| !node.removed && !is_replaced(node.id));
-    let older = readers.find(|node| node.spec.command_version() < needed);
-
-    let has = View::new(tables).upgrade()?.version;
-    let is_held =
-        needed >= FIRST_HELD_VERSION && has < needed && !matches!(command, Command::Upgrade { .. });
-
-    let reason = match older {
-        Some(node) => Reason::NotUpgraded { node: node.id, needed },
-        None if is_held => Reason::VersionNotRaised { has, needed },
-        None => return Ok(None),
-    };
-    Ok(Some(reason.into()))
-}
-
-/// The next step towards this build's command version, if it need not wait for an operator. That is
-/// so in a new cluster, and in one from before upgrades were held.
-///
-/// # Errors
-/// When the tables cannot be read.
-pub fn next_upgrade_step(tables: &dyn KvStore) -> Result<Option<Command>, TableError> {
-    if can_go_back(tables)? { Ok(None) } else { possible_step(tables) }
-}
-
-/// The step that waits for an operator, because nodes cannot go back to the previous release after
-/// it. `None` until all nodes can apply it.
-///
-/// # Errors
-/// When the tables cannot be read.
-pub fn held_upgrade_step(tables: &dyn KvStore) -> Result<Option<Command>, TableError> {
-    if can_go_back(tables)? { possible_step(tables) } else { Ok(None) }
-}
-
-fn can_go_back(tables: &dyn KvStore) -> Result<bool, TableError> {
-    Ok(View::new(tables).upgrade()?.can_go_back())
-}
-
-/// The command that continues the upgrade, unless it is done or an older node prevents it.
-fn possible_step(tables: &dyn KvStore) -> Result<Option<Command>, TableError> {
-    let record = View::new(tables).upgrade()?;
-    let step = Command::Upgrade { version: COMMAND_VERSION };
-    let is_done = record.version >= COMMAND_VERSION && record.has_age_index();
-    Ok((!is_done && blocked_by_old_node(tables, &step)?.is_none()).then_some(step))
-}
 
 impl ApplyContext<'_, '_> {
     pub(crate) fn upgrade(&mut self, version: u32) -> ApplyResult {
-        // An older node may have joined since this was proposed.
-        if let Some(rejection) = blocked_by_old_node(self.txn, &Command::Upgrade { version })? {
-            return Err(ApplyError::Rejected(rejection));
-        }
+        // The command itself came with version 4.
+        self.check_nodes_apply(version.max(4), &BTreeSet::new())?;
+        self.set_version(version)
+    }
 
+    pub(crate) fn version_raise(
+        &mut self,
+        version: u32,
+        skipped: &BTreeSet<NodeId>,
+    ) -> ApplyResult {
+        self.check_nodes_apply(version, skipped)?;
+
+        let has_stored_originals = !self.view().upgrade()?.supports(Feature::DerivedOriginals)
+            && !self.view().assets(None, 1)?.is_empty();
+        if has_stored_originals {
+            self.open_paused_shrink_job()?;
+        }
+        self.set_version(version)
+    }
+
+    /// Rejects a version that a member does not apply. An older node may have joined since it was proposed.
+    fn check_nodes_apply(&self, needed: u32, skipped: &BTreeSet<NodeId>) -> Result<(), ApplyError> {
+        let older = nodes::all(self.txn)?.into_iter().find(|node| {
+            !node.removed && !skipped.contains(&node.id) && node.spec.command_version() < needed
+        });
+        older.map_or(Ok(()), |node| reject(Reason::NotUpgraded { node: node.id, needed }))
+    }
+
+    /// Leaves it to an operator to begin shrinking, which deletes chunks that the snapshot from before the upgrade lists.
+    fn open_paused_shrink_job(&mut self) -> Result<(), ApplyError> {
+        // The limit of open jobs must not keep a library from opening.
+        let id = JobId(counters::allocate(self.txn, Counter::Job)?);
+        let job = JobRecord {
+            id,
+            began_ms: self.wall_ms,
+            log: vec![(self.wall_ms, JobNote::Paused)],
+            ..JobRecord::new(JobKind::Shrink, JobState::Paused, "")
+        };
+        self.put_job(job).map(drop)
+    }
+
+    /// Stores the version, and does one step of the migration to it.
+    fn set_version(&mut self, version: u32) -> ApplyResult {
         let before = self.view().upgrade()?;
         let mut record =
             UpgradeRecord { version: version.max(before.version), indexed_until: None, ..before };

@@ -26,15 +26,11 @@ use vs_core::{
         VideoId,
     },
     layout::{DesiredState, Layout, Scheme},
-    manifest::{Track, TrackKind},
-    media::{
-        captions::CAPTIONS_JOB,
-        details::{TrackDetails, TrackFlag},
-        index::IndexPage,
-        transcript::Transcript,
-    },
+    manifest::Track,
+    media::{details::TrackDetails, index::IndexPage},
+    version::PREVIOUS_VERSION,
 };
-use vs_library::{artwork::Artwork, naming::VideoFacts};
+use vs_library::naming::VideoFacts;
 
 use super::{
     command::{
@@ -54,7 +50,7 @@ use super::{
         clients::ClientId,
         clock::LeaderTerm,
         dirs::DirSpec,
-        jobs::{JobKind, JobRecord, is_zero},
+        jobs::{JobRecord, is_zero},
         nodes::NodeSpec,
         notes::KnownBackup,
         renditions::{EncoderId, RenditionKey},
@@ -159,9 +155,15 @@ pub enum Command {
         spec: NodeSpec,
         previous: NodeId,
     },
-    /// Raises the command version of the cluster, and does one step of the migration to it.
+    /// What builds before command version 26 proposed in place of `VersionRaise`.
     Upgrade {
         version: u32,
+    },
+    /// Raises the command version of the cluster, and does one step of the migration to it. Rejected if a member announces
+    /// an older version, unless it is among `skipped`.
+    VersionRaise {
+        version: u32,
+        skipped: BTreeSet<NodeId>,
     },
     /// Commands that waited for the log at the same time, or the last commands of an upload. Each is
     /// applied or rejected alone, in this order.
@@ -509,185 +511,22 @@ impl Command {
         Self::Piece { rendition: rendition.clone(), command: Box::new(command) }
     }
 
-    /// The command version that a node needs to apply it (`internals/formats.md#command-versions`).
+    /// The version that the cluster must have before this is proposed (`internals/formats.md#command-versions`).
     #[must_use]
-    #[allow(clippy::too_many_lines, reason = "a table with a row for each command")]
     pub fn version(&self) -> u32 {
-        // There is no wildcard, so that a new command has to name its version.
         match self {
-            Self::UploadBegin(begin) if begin.listing.needs_version_25() => 25,
-            Self::UploadBegin(begin) if begin.facts.needs_version_25() => 25,
-            Self::UploadBegin(begin) if begin.redundancy.needs_version_25() => 25,
-            Self::UploadAmend(amendment) if amendment.redundancy.needs_version_25() => 25,
-            Self::RedundancySet { redundancy, .. } if redundancy.needs_version_25() => 25,
-            Self::VersionBegin { scheme, .. } if scheme.is_narrow_stripe() => 25,
-            Self::EncodeRequest { renditions, .. } if *renditions == [CAPTIONS_JOB] => 25,
-            _ if self.source().is_some_and(|source| source.has_new_captions) => 25,
-            Self::Piece { command, .. } if command.needs_version_25() => 25,
-            Self::BackupNote(backup) if backup.is_disk_unknown => 25,
-            Self::ClusterSizeAccept => 24,
-            Self::UploadBegin(begin) if !begin.listing.is_default() => 24,
-            Self::BackupNote(backup) if backup.is_on_own_disk => 24,
-            Self::UploadBegin(begin) if begin.keeps_unplayable || begin.facts.needs_dates() => 24,
-            _ if self.source().is_some_and(|source| source.date.is_some()) => 24,
-            Self::Playlist { command, .. } => command.version(),
-            Self::UploadBegin(begin) if begin.facts.marks.is_some() => 21,
-            Self::Channel { .. } => 20,
-            Self::UploadBegin(begin) if begin.facts.needs_channels() => 20,
-            _ if self.needs_kinds() => 19,
-
-            Self::UploadBegin(begin) if begin.on_duplicate == OnDuplicate::Show => 16,
-            Self::UploadAmend(amendment) if amendment.on_duplicate.is_some() => 16,
-
-            Self::Upgrade { version } => (*version).max(4),
-            Self::NodeRejoin { .. } => 4,
-
-            Self::SettingSet { name, .. } | Self::SettingReset { name } => name.command_version(),
-            Self::Piece { command, .. } => command.version(),
-            Self::Stream { command, .. } => command.version(),
-            Self::Chat { command, .. } => command.version(),
-            // Other commands can name a tier only after one of these has added it.
-            Self::Tier(command) => command.version(),
-            Self::Events(command) => command.version(),
-            Self::Library(command) => command.version(),
-
-            Self::UploadGiveUpTracks { .. }
-            | Self::AssetsUnreadable { .. }
-            | Self::BackupNote(_)
-            | Self::BackupForget { .. } => 15,
-            Self::UploadBegin(begin) if begin.repairs.is_some() => 15,
-
-            Self::WorkerSet { .. } | Self::NodeJoinEphemeral { .. } => 14,
-            _ if self.has_transcript() => 11,
-
-            Self::UploadBegin(begin) if !begin.facts.is_empty() => 10,
-            Self::UploadBegin(begin) if begin.on_duplicate == OnDuplicate::Leave => 10,
-
-            Self::Restore(command) => command.version(),
-            Self::UploadAmend(_) | Self::UploadRepin { .. } => 9,
-            Self::UploadBegin(begin) if !begin.tus_metadata.is_empty() => 9,
-
-            Self::CommitDerived { .. }
-            | Self::OriginalNotDerivable { .. }
-            | Self::SnapshotSaved { .. } => 9,
-            Self::TrackDescribe { .. } | Self::ReprocessRequest { .. } | Self::TracksReplace(_) => {
-                9
-            }
-            Self::OriginalStored { source, .. } | Self::Commit { source: Some(source), .. }
-                if source.probe_revision.is_some() =>
-            {
-                9
-            }
-            Self::TrackCommit { track, .. } if !track.details.is_empty() => 9,
-            Self::VersionCommit { tracks, .. } if tracks.iter().any(Track::is_derived) => 9,
-            Self::JobPut { job, .. } if job.kind == JobKind::Shrink => 9,
-            Self::Access(command) => command.version(),
-            Self::NodeHide { .. } | Self::BackupDone => 8,
-            Self::UploadBegin(begin) if !begin.access.is_default() => 8,
-
-            Self::EncodeRequest { .. }
-            | Self::TrackBegin { .. }
-            | Self::TrackRenew { .. }
-            | Self::TrackCommit { .. }
-            | Self::TrackAbort { .. }
-            | Self::TrackRemove { .. } => 7,
             Self::Batch { entries } => {
-                entries.iter().map(|entry| entry.command.version()).fold(6, u32::max)
+                entries.iter().map(|entry| entry.command.version()).fold(PREVIOUS_VERSION, u32::max)
             }
-
-            Self::IndexPut { .. } => 5,
-            Self::OriginalStored { sidecars, .. } if !sidecars.is_empty() => 5,
-            Self::Commit { tracks, .. }
-                if tracks.iter().any(|track| track.kind == TrackKind::Poster) =>
-            {
-                5
-            }
-            Self::Commit { source: Some(SourceInfo { missing_us: Some(_), .. }), .. } => 5,
-
-            Self::Bootstrap { .. }
-            | Self::NodeUpdate { .. }
-            | Self::Tick { .. }
-            | Self::NodeJoin { .. }
-            | Self::NodeSet { .. }
-            | Self::NodeSetDesiredState { .. }
-            | Self::NodeRemove { .. }
-            | Self::LayoutSet { .. }
-            | Self::NodeReadmit { .. }
-            | Self::Mark
-            | Self::ClientOpen { .. }
-            | Self::ClientClose { .. }
-            | Self::UploadBegin(_)
-            | Self::UploadReceived { .. }
-            | Self::UploadTakeOver { .. }
-            | Self::LeaseRenew { .. }
-            | Self::PartPut { .. }
-            | Self::OriginalStored { .. }
-            | Self::Commit { .. }
-            | Self::UploadFail { .. }
-            | Self::UploadAbort { .. }
-            | Self::VideoEdit { .. }
-            | Self::VideoTrash { .. }
-            | Self::VideoRestore { .. }
-            | Self::VideoPurge { .. }
-            | Self::AssetPlaced { .. }
-            | Self::AssetDamaged { .. }
-            | Self::VersionBegin { .. }
-            | Self::VersionCommit { .. }
-            | Self::VersionAbort { .. }
-            | Self::RedundancySet { .. }
-            | Self::ViewsAdd { .. }
-            | Self::JobPut { .. }
-            | Self::JobControl { .. }
-            | Self::MovesStop { .. }
-            | Self::MovesStart
-            | Self::Housekeep { .. } => 3,
+            // `VersionRaise` is new too, but it is what brings the cluster to the new version.
+            _ => PREVIOUS_VERSION,
         }
     }
 
-    /// Whether the command carries facts, artwork or a recording's UTC offset that need command version 19.
-    fn needs_kinds(&self) -> bool {
-        let is_artwork = |track: &Track| Artwork::of_track(&track.name).is_some();
-        let has_new = |source: Option<&SourceInfo>, tracks: &[Track]| {
-            source.is_some_and(|it| it.recorded_offset_minutes.is_some())
-                || tracks.iter().any(is_artwork)
-        };
-        match self {
-            Self::UploadBegin(begin) => begin.facts.needs_kinds(),
-            Self::TrackCommit { track, .. } => is_artwork(track),
-            Self::OriginalStored { source, sidecars: tracks, .. }
-            | Self::CommitDerived { source, tracks, .. } => has_new(Some(source), tracks),
-            Self::Commit { source, tracks, .. } => has_new(source.as_ref(), tracks),
-            Self::TracksReplace(new) => has_new(Some(&new.source), &new.tracks),
-            _ => false,
-        }
-    }
-
-    /// Returns what the command says of an uploaded file.
-    fn source(&self) -> Option<&SourceInfo> {
-        match self {
-            Self::OriginalStored { source, .. } | Self::CommitDerived { source, .. } => {
-                Some(source)
-            }
-            Self::Commit { source, .. } => source.as_ref(),
-            Self::TracksReplace(new) => Some(&new.source),
-            _ => None,
-        }
-    }
-
-    /// Whether the command requests or carries generated subtitles.
-    fn has_transcript(&self) -> bool {
-        let is_generated = |track: &Track| track.has_flag(TrackFlag::Generated);
-        match self {
-            Self::EncodeRequest { renditions, .. } => {
-                renditions.iter().any(|name| Transcript::is_named(name))
-            }
-            Self::TrackCommit { track, .. } => is_generated(track),
-            Self::TrackDescribe { details, .. } => details.flags.contains(&TrackFlag::Generated),
-            Self::OriginalStored { sidecars: tracks, .. }
-            | Self::Commit { tracks, .. }
-            | Self::CommitDerived { tracks, .. } => tracks.iter().any(is_generated),
-            _ => false,
-        }
+    /// Whether the command raises the command version of the cluster.
+    #[must_use]
+    pub fn is_upgrade(&self) -> bool {
+        matches!(self, Self::Upgrade { .. } | Self::VersionRaise { .. })
     }
 }
 

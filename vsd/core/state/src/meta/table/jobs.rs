@@ -227,6 +227,7 @@ impl JobRecord {
             (JobKind::Remove, Some(node)) if self.description.is_empty() => {
                 format!("remove {node}").into()
             }
+            (JobKind::Shrink, _) => "deriving originals from their tracks".into(),
             (JobKind::Encode, _) => {
                 format!("{}: {}", self.renditions.join(", "), self.description).into()
             }

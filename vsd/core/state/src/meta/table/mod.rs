@@ -72,7 +72,7 @@ pub use security::{SecurityRecord, TlsStage};
 pub use settings::{SettingName, SettingUnit};
 pub use sources::PurgedSource;
 pub use tokens::{Grant, TokenRecord};
-pub use upgrade::{COMMAND_VERSION, UpgradeRecord};
+pub use upgrade::UpgradeRecord;
 pub use uploads::{OnDuplicate, Redundancy, TrackOptions, UploadEnd, UploadPhase, UploadRecord};
 pub use verdict::Placed;
 pub use videos::{ListPosition, TrashTime, VideoRecord};

@@ -6,12 +6,13 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use vs_core::{id::NodeId, layout::DesiredState, limit::DEFAULT_WEIGHT_MILLI};
 
-use super::upgrade::{BASE_COMMAND_VERSION, COMMAND_VERSION};
+use super::upgrade::FIRST_VERSION;
 use crate::meta::{
     kv::{KvStore, TableError},
     table_def::{TableDef, load, page},
     view::{Read, View},
 };
+use vs_core::version::COMMAND_VERSION;
 
 /// Most nodes registered at a time.
 pub const NODES_MAX: usize = 1_000;
@@ -106,7 +107,7 @@ impl NodeSpec {
     pub fn command_version(&self) -> u32 {
         let announced =
             self.version.split_once(COMMANDS_SEPARATOR).and_then(|(_, number)| number.parse().ok());
-        announced.unwrap_or(BASE_COMMAND_VERSION)
+        announced.unwrap_or(FIRST_VERSION)
     }
 }
 

@@ -4,7 +4,8 @@ use serde::{Deserialize, Serialize};
 use vs_core::{
     feature::Feature,
     id::VideoId,
-    limit::{FIRST_HELD_VERSION, TRACKS_MAX},
+    limit::TRACKS_MAX,
+    version::{COMMAND_VERSION, PREVIOUS_VERSION},
 };
 
 use super::{
@@ -16,10 +17,8 @@ use crate::meta::{
     view::{Read, View},
 };
 
-/// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 25;
-/// The version of builds that announce none.
-pub const BASE_COMMAND_VERSION: u32 = 3;
+/// The version of a state that no command has raised, and of builds that announce none.
+pub(crate) const FIRST_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.
 pub(crate) const EARLIER_TRACKS_MAX: usize = 64;
 
@@ -38,15 +37,21 @@ pub struct UpgradeRecord {
 
 impl Default for UpgradeRecord {
     fn default() -> Self {
-        Self { version: BASE_COMMAND_VERSION, indexed_until: None, daily_views_since: None }
+        Self { version: FIRST_VERSION, indexed_until: None, daily_views_since: None }
     }
 }
 
 impl UpgradeRecord {
-    /// Whether the cluster is still at the version of an earlier release that it can go back to.
+    /// Whether the library is too old for this build's services, which wait until it has been migrated.
     #[must_use]
-    pub fn can_go_back(&self) -> bool {
-        (FIRST_HELD_VERSION..COMMAND_VERSION).contains(&self.version)
+    pub fn needs_migration(&self) -> bool {
+        self.version < PREVIOUS_VERSION || self.indexed_until.is_some()
+    }
+
+    /// Whether the cluster has reached this build's command version.
+    #[must_use]
+    pub fn is_current(&self) -> bool {
+        self.version >= COMMAND_VERSION
     }
 
     #[must_use]

@@ -5,24 +5,17 @@ use vs_core::{
     error::ErrorCode,
     hash::Hash,
     id::{AccountId, Ballot, NodeId},
-    limit::FIRST_HELD_VERSION,
 };
 
-use super::{library, restore};
 use crate::{
     meta::{
         AccessCommand, AccountChanges, Command, CommandEntry, UploadBegin,
-        apply::{blocked_by_old_node, held_upgrade_step, next_upgrade_step},
         table::{
             AccountRole, AuditEntry, AuditFacts, Grant, Response, Scope, SettingName, TlsStage,
             TokenRecord, VideoAccess,
         },
     },
-    testing::{
-        ORIGINAL_BYTES, TestMeta, begin, code, content_hash,
-        upgrade::{new_spec, upgrade_node, upgraded},
-        upload_id, video_id,
-    },
+    testing::{ORIGINAL_BYTES, TestMeta, begin, code, content_hash, spec, upload_id, video_id},
 };
 
 const AUTHORITY: Hash = Hash([9; 32]);
@@ -63,7 +56,7 @@ fn set_up() -> [AccessCommand; 4] {
 }
 
 pub(super) fn secured() -> TestMeta {
-    let mut meta = upgraded();
+    let mut meta = TestMeta::new();
     set_up().into_iter().for_each(|command| assert_eq!(meta.run(command.into()), Response::Done));
     meta
 }
@@ -109,34 +102,14 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         Command::SettingSet { name: SettingName::AuditKeep, value: 1_000 },
     ];
 
-    let commands = others
-        .into_iter()
-        .chain(access.map(Command::from))
-        .inspect(|command| assert_eq!(command.version(), 8));
+    let commands = others.into_iter().chain(access.map(Command::from));
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
-}
-
-#[test]
-fn the_next_version_is_held_and_its_commands_wait_for_it() {
-    let mut meta = TestMeta::new();
-    upgrade_node(&mut meta, 1);
-    meta.run(Command::Upgrade { version: FIRST_HELD_VERSION });
-    assert_eq!(next_upgrade_step(&meta.tables), Ok(None));
-    let is_blocked = |meta: &TestMeta, entry: &CommandEntry| {
-        blocked_by_old_node(&meta.tables, &entry.command).expect("readable").is_some()
-    };
-    assert!(entries().iter().all(|entry| !is_blocked(&meta, entry)));
-    assert!(restore::entries()[1..].iter().all(|entry| is_blocked(&meta, entry)));
-    assert!(library::entries().iter().all(|entry| is_blocked(&meta, entry)));
-    let step = held_upgrade_step(&meta.tables).expect("readable").expect("all nodes are ready");
-    assert_eq!(meta.run(step), Response::Done);
-    assert!(restore::entries().iter().all(|entry| !is_blocked(&meta, entry)));
 }
 
 #[test]
 fn a_stage_of_tls_begins_only_when_every_node_has_reached_the_one_before() {
     let mut meta = secured();
-    meta.run(Command::NodeJoin { key: Uuid::max(), spec: new_spec() });
+    meta.run(Command::NodeJoin { key: Uuid::max(), spec: spec() });
     let mut reach = |node, stage| {
         meta.run(
             AccessCommand::StageReached { node: NodeId(node), authority: AUTHORITY, stage }.into(),

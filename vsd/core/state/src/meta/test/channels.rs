@@ -163,19 +163,12 @@ pub(super) fn entries() -> Vec<CommandEntry> {
     commands.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
 }
 
-#[test]
-fn no_node_of_an_earlier_release_gets_them() {
-    for entry in entries() {
-        assert_eq!(entry.command.version(), 20, "{entry:?}");
-    }
-}
-
 /// CON-2: a node of the release before applies the same log.
 #[test]
 fn the_wait_for_a_publisher_grows_only_with_the_upgrade() {
     let grace_ms = |meta: TestMeta| meta.view().setting(SettingName::LiveGrace);
     assert_eq!(
-        [grace_ms(TestMeta::new()), grace_ms(secured())],
+        [grace_ms(TestMeta::at_version(3)), grace_ms(secured())],
         [Ok(MINUTE_MS), Ok(5 * MINUTE_MS)]
     );
 }

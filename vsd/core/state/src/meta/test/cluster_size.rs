@@ -2,12 +2,14 @@
 
 use vs_core::id::NodeId;
 
+use vs_core::version::COMMAND_VERSION;
+
 use crate::{
     meta::{
         Command, CommandEntry, EventsCommand,
-        table::{COMMAND_VERSION, LeaderTerm, alarms::Alarm},
+        table::{LeaderTerm, alarms::Alarm},
     },
-    testing::{TestMeta, layout, tracks::accept, upgrade::upgrade_node},
+    testing::{TestMeta, join, layout, tracks::accept},
 };
 
 /// The entries of the golden file.
@@ -22,9 +24,9 @@ pub(super) fn entries() -> Vec<CommandEntry> {
 }
 
 fn three_nodes(version: u32) -> TestMeta {
-    let mut meta = TestMeta::of(3);
-    (1..=3).for_each(|node| upgrade_node(&mut meta, node));
-    accept(&mut meta, [Command::Upgrade { version }]);
+    let mut meta = TestMeta::at_version(version);
+    meta.run(join(2));
+    meta.run(join(3));
     meta.set_layout(&[3, 2, 1]);
     meta
 }
@@ -42,13 +44,6 @@ fn remove_last(meta: &mut TestMeta, lost: bool) -> u64 {
 
 fn expected_nodes(meta: &TestMeta) -> u64 {
     meta.view().notes().expect("readable").widest_layout
-}
-
-#[test]
-fn no_node_of_an_earlier_release_gets_them() {
-    for entry in entries() {
-        assert_eq!(entry.command.version(), 24, "{entry:?}");
-    }
 }
 
 #[test]

@@ -8,7 +8,7 @@ use crate::{
         ChatCommand, Command, CommandEntry, ContentReplacement, LibraryCommand, UploadBegin,
         table::{VideoRecord, chats::MessageRecord},
     },
-    testing::{TestMeta, begin, code, tracks::accept, upgrade::upgraded, video_id},
+    testing::{TestMeta, begin, code, tracks::accept, video_id},
 };
 
 const LESSON: u8 = 1;
@@ -36,7 +36,7 @@ fn command_of(new: ContentReplacement) -> Command {
 
 /// A lesson with messages at 1 s and at 5 s, and a clip of it.
 fn with_lesson() -> TestMeta {
-    let mut meta = upgraded();
+    let mut meta = TestMeta::new();
     meta.upload(LESSON, 1);
     meta.upload(CLIP, 2);
 
@@ -74,13 +74,6 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         Command::UploadBegin(Box::new(UploadBegin { facts, ..begin(1) })),
     ];
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
-}
-
-#[test]
-fn no_node_of_an_earlier_release_gets_them() {
-    for entry in entries() {
-        assert_eq!(entry.command.version(), 20, "{entry:?}");
-    }
 }
 
 #[test]

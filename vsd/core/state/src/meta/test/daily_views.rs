@@ -11,7 +11,7 @@ use crate::{
             daily_views::{DAYS_KEPT, DailyViews, Day},
         },
     },
-    testing::{TestMeta, code, invariant, upgrade::upgraded, video_id},
+    testing::{TestMeta, code, invariant, video_id},
 };
 
 fn counted(views: u64, watched_ms: u64) -> DailyViews {
@@ -63,7 +63,7 @@ fn days(meta: &TestMeta) -> Vec<(Day, DailyViews)> {
 
 #[test]
 fn views_and_time_are_added_to_their_day_for_a_year_and_go_with_the_video() {
-    let mut meta = upgraded();
+    let mut meta = TestMeta::new();
     meta.upload(1, 1);
     for (day, command) in [(5, view()), (5, watch(700)), (5, view()), (6, watch(40))] {
         run_on(&mut meta, day, command);
@@ -85,7 +85,7 @@ fn views_and_time_are_added_to_their_day_for_a_year_and_go_with_the_video() {
 
 #[test]
 fn no_day_is_stored_while_an_older_node_may_apply_the_view() {
-    let mut meta = TestMeta::new();
+    let mut meta = TestMeta::at_version(3);
     meta.upload(1, 1);
     run_on(&mut meta, 5, view());
 
@@ -94,7 +94,7 @@ fn no_day_is_stored_while_an_older_node_may_apply_the_view() {
 
 #[test]
 fn a_restore_can_be_repeated_and_leaves_out_the_future() {
-    let mut meta = upgraded();
+    let mut meta = TestMeta::new();
     meta.upload(1, 1);
     run_on(&mut meta, 9, watch(900));
 

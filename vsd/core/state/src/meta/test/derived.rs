@@ -20,8 +20,8 @@ use crate::{
         },
     },
     testing::{
-        ORIGINAL_BYTES, TestMeta, begin, code, content_hash, part, put, track, track_of,
-        upgrade::upgraded, upload_id, video_id,
+        ORIGINAL_BYTES, TestMeta, begin, code, content_hash, part, put, track, track_of, upload_id,
+        video_id,
     },
 };
 
@@ -68,7 +68,7 @@ fn commit_derived(original: Track, tracks: Vec<Track>) -> Command {
 
 /// An upload that only needs its commit.
 fn ready_to_commit() -> (TestMeta, AssetId) {
-    let mut meta = upgraded();
+    let mut meta = TestMeta::new();
     let asset = meta.open(begin(1));
     meta.run(Command::UploadReceived {
         upload: upload_id(1),
@@ -253,7 +253,6 @@ pub(super) fn reprocess_entries() -> Vec<CommandEntry> {
         replace(asset, derived_original()),
         RestoreCommand::Video(restored).into(),
     ];
-    assert_eq!(commands.each_ref().map(Command::version), [9; 4]);
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
 }
 
@@ -270,7 +269,6 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         Command::JobPut { job: JobRecord::new(JobKind::Shrink, JobState::Running, ""), term },
         Command::SettingSet { name: SettingName::OriginalsDerive, value: 0 },
     ];
-    assert_eq!(commands.each_ref().map(Command::version), [9; 6]);
 
     // A part is sent only in a cluster that derives, and its command is older.
     let commands = commands.into_iter().chain([put(asset, BALLOT, &derived_parts()[1])]);

@@ -106,11 +106,10 @@ fn events_of(meta: &mut TestMeta, command: impl Into<Command>) -> Vec<EventType>
 
 #[test]
 fn nothing_is_in_the_journal_before_the_upgrade() {
-    let mut meta = TestMeta::new();
+    let mut meta = TestMeta::at_version(10);
     meta.upload(1, 1);
 
     assert_eq!(last_id(&meta), 0);
-    assert!(entries().iter().all(|entry| entry.command.version() == 11));
 }
 
 #[test]

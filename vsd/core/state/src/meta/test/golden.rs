@@ -24,7 +24,7 @@ use vs_core::{
 use super::{
     access, apps, channels, cleared_facts, cluster_size, content, daily_views, derived, edit_basis,
     events, family, groups, kinds, ladder, library, live, living_room, notifiers, pieces,
-    playlists, recovery, restore, tiers, version_25,
+    playlists, recovery, restore, tiers, upgrade, version_25,
 };
 use crate::{
     meta::{
@@ -37,10 +37,20 @@ use crate::{
         table_def::TableDef,
     },
     testing::{
-        ORIGINAL_BYTES, TestMeta, begin, bootstrap, coded, commit, content_hash, join, layout,
-        part, part_of, put, removal, spec, track, track_of, upgrade, upload_id, video_id,
+        self, ORIGINAL_BYTES, TestMeta, begin, coded, commit, content_hash, index_put, join,
+        layout, part, part_of, put, removal, track, track_of, upload_id, video_id,
     },
 };
+
+/// A node of the first release, which announced no command version.
+fn spec() -> NodeSpec {
+    NodeSpec { version: "0.1.0".to_owned(), ..testing::spec() }
+}
+
+fn bootstrap() -> Command {
+    let Command::Bootstrap { cluster, dirs, .. } = testing::bootstrap() else { unreachable!() };
+    Command::Bootstrap { cluster, node: spec(), dirs }
+}
 
 /// One entry of every kind of command, in the order of the golden file.
 fn entries() -> Vec<CommandEntry> {
@@ -137,7 +147,7 @@ fn later_entries() -> Vec<CommandEntry> {
 fn cluster_entries() -> Vec<CommandEntry> {
     let node = NodeId(2);
     let commands = vec![
-        join(2),
+        Command::NodeJoin { key: Uuid::from_u128(2), spec: spec() },
         Command::NodeSet { node, zone: Some("attic".to_owned()), weight_milli: Some(2_500) },
         Command::NodeSet { node, zone: None, weight_milli: None },
         Command::LayoutSet { layout: layout(Epoch(2), &[NodeId(1), node], 4) },
@@ -280,11 +290,9 @@ fn media_entries() -> Vec<CommandEntry> {
             track: Box::new(track(ORIGINAL_TRACK, ballot, 1, 1)),
             sidecars,
         },
-        upgrade::index_put(AssetId(1), content_hash(1)),
+        index_put(AssetId(1), content_hash(1)),
         Command::Commit { upload, ballot, tracks: vec![], source: Some(source), failure: None },
     ];
-    // earlier builds ignore the date, and so does this one until the upgrade
-    assert_eq!(commands.each_ref().map(Command::version), [5, 3, 5, 5, 5]);
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
 }
 
@@ -308,7 +316,6 @@ fn track_entries() -> Vec<CommandEntry> {
         Command::TrackAbort { asset, version, failure: None },
         Command::TrackRemove { asset, track: "360p".to_owned() },
     ];
-    assert_eq!(commands.each_ref().map(Command::version), [7; 9]);
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
 }
 
@@ -418,6 +425,7 @@ fn commands_of_all_releases_still_decode() {
         &version_25::picture_entries(),
         include_bytes!("../golden/commands-v25-pictures.bin"),
     );
+    assert_written_as(&upgrade::entries(), include_bytes!("../golden/commands-v26.bin"));
 }
 
 #[test]
@@ -512,7 +520,7 @@ fn no_sentence_is_stored_that_no_command_has() {
             .chain(job_actions)
             .chain([lost]);
 
-    let mut meta = TestMeta::new();
+    let mut meta = TestMeta::at_version(3);
     let mut known = BTreeSet::new();
     let mut rejections = 0;
     known.extend(decode_texts(&codec::encode(&bootstrap())));

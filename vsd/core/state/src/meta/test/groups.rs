@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use vs_core::{
     error::ErrorCode,
-    feature::Feature,
     hash::Hash,
     id::{GroupId, PrincipalId},
     random::SplitMix64,
@@ -140,10 +139,9 @@ fn groups_of(meta: &TestMeta, n: u8) -> BTreeSet<String> {
 }
 
 #[test]
-fn each_of_these_commands_needs_the_version_and_is_accepted_with_it() {
+fn each_of_these_commands_is_accepted() {
     let mut meta = secured();
     for entry in entries() {
-        assert_eq!(entry.command.version(), Feature::Groups.version(), "{entry:?}");
         assert_eq!(code(&meta.run(entry.command.clone())), None, "{entry:?}");
     }
 }

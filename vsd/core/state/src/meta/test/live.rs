@@ -22,7 +22,7 @@ use crate::{
             streams::{PUBLISHER_SILENCE_MS, StreamRecord},
         },
     },
-    testing::{TestMeta, code, live::take, upgrade::upgraded, video_id},
+    testing::{TestMeta, code, live::take, video_id},
 };
 
 const KEY: Hash = Hash([1; 32]);
@@ -80,7 +80,7 @@ pub(super) fn append(ballot: Ballot, no: u64) -> StreamCommand {
 
 impl TestMeta {
     pub(super) fn with_publisher() -> (Self, Ballot) {
-        let mut meta = upgraded();
+        let mut meta = TestMeta::new();
         assert_eq!([create(), publish(1, None)].map(|command| meta.refusal_of(command)), [None; 2]);
         let ballot = meta.stream().ballot().expect("it has a publisher");
         (meta, ballot)

@@ -14,7 +14,7 @@ use crate::{
             tokens::{TOKENS_MAX, Tokens},
         },
     },
-    testing::{TestMeta, code, spec, upgrade::new_spec},
+    testing::{TestMeta, code, spec},
 };
 
 const SESSION: Hash = Hash([7; 32]);
@@ -58,16 +58,15 @@ pub(super) fn commands() -> [Command; 6] {
         created_ms: 5,
         external_id: Some(person("a", "2")),
     };
-    let all = [
+    let spec = NodeSpec { version: "0.1.0".to_owned(), ..spec() };
+    [
         login(4, "ana", person("a", "1"), AccountRole::Viewer),
         restore.into(),
         open_session(9),
         refresh(),
         Command::SettingSet { name: SettingName::AccountsRegistration, value: 2 },
-        Command::NodeJoinEphemeral { key: Uuid::nil(), spec: spec() },
-    ];
-    assert_eq!(all.each_ref().map(Command::version), [14; 6]);
-    all
+        Command::NodeJoinEphemeral { key: Uuid::nil(), spec },
+    ]
 }
 
 #[test]
@@ -131,7 +130,7 @@ fn a_full_table_of_tokens_gives_up_an_ended_one_but_none_that_works() {
 fn ephemeral_nodes_do_not_pile_up_and_one_that_gets_data_stays() {
     let mut meta = secured();
     let join = |meta: &mut TestMeta, key| {
-        let spec = NodeSpec { roles: [].into(), ..new_spec() };
+        let spec = NodeSpec { roles: [].into(), ..spec() };
         match meta.run(Command::NodeJoinEphemeral { key: Uuid::from_u128(key), spec }) {
             Response::Node { node, .. } => node,
             other => panic!("{other:?}"),
@@ -149,7 +148,7 @@ fn ephemeral_nodes_do_not_pile_up_and_one_that_gets_data_stays() {
         [false, true, false].map(Some)
     );
 
-    let spec = NodeSpec { roles: [Role::Storage].into(), ..new_spec() };
+    let spec = NodeSpec { roles: [Role::Storage].into(), ..spec() };
     meta.run(Command::NodeUpdate { node, spec, dirs: Vec::new() });
     assert!(meta.view().node(node).expect("readable").is_some_and(|it| !it.is_ephemeral));
 }

@@ -439,7 +439,7 @@ fn redundancy_is_set_through_any_video_of_the_asset() {
     let before = meta.view().video(video_id(1)).expect("readable").expect("known");
     meta.run(Command::ViewsAdd { counts: [(video_id(1), 2), (video_id(2), 9)].into() });
     let after = meta.view().video(video_id(1)).expect("readable").expect("known");
-    assert_eq!(after, VideoRecord { views: 2, ..before });
+    assert_eq!(after, VideoRecord { views: 2, viewed_ms: after.viewed_ms, ..before });
     let many = (0..=1_000u32).map(|n| (VideoId(Uuid::from_u128(n.into())), 1)).collect();
     assert_eq!(code(&meta.run(Command::ViewsAdd { counts: many })), Some(ErrorCode::Invalid));
     meta.run(Command::VideoTrash { video: video_id(1) });

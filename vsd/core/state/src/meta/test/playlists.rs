@@ -24,7 +24,7 @@ use crate::{
             Grant, PlaylistKind, PlaylistRecord, PurgedSource, TokenRecord, VideoAccess, ViewerId,
         },
     },
-    testing::{TestMeta, begin, code, tracks::accept, upgrade::upgraded, video_id},
+    testing::{TestMeta, begin, code, tracks::accept, video_id},
 };
 
 const COURSE: PlaylistId = PlaylistId(Uuid::from_u128(21));
@@ -106,13 +106,6 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         Command::UploadBegin(Box::new(UploadBegin { facts, ..begin(1) })),
     ]);
     commands.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
-}
-
-#[test]
-fn no_node_of_an_earlier_release_gets_them() {
-    for entry in entries() {
-        assert_eq!(entry.command.version(), 21, "{entry:?}");
-    }
 }
 
 proptest! {
@@ -221,6 +214,6 @@ fn the_source_of_a_purged_video_is_kept_from_the_upgrade_on() {
         Vec::from_iter(sources.into_iter().map(|purged| purged.source))
     };
 
-    assert_eq!(purged_sources(TestMeta::new()), [""; 0]);
-    assert_eq!(purged_sources(upgraded()), ["site 7"]);
+    assert_eq!(purged_sources(TestMeta::at_version(3)), [""; 0]);
+    assert_eq!(purged_sources(TestMeta::new()), ["site 7"]);
 }

@@ -22,7 +22,7 @@ use crate::{
     },
     testing::{
         ORIGINAL_BYTES, TestMeta, begin, code, content_hash, invariant, original_stored, part, put,
-        track, upgrade::upgraded, upload_id, video_id,
+        track, upload_id, video_id,
     },
 };
 
@@ -106,7 +106,7 @@ fn store(meta: &mut TestMeta, n: u8, asset: AssetId, has_poster: bool) -> Respon
 
 /// A library whose only video has a poster, and cannot be read now.
 fn with_unreadable_video() -> (TestMeta, AssetId) {
-    let mut meta = upgraded();
+    let mut meta = TestMeta::new();
     let tags = BTreeMap::from([(FOLDER_TAG.to_owned(), "Private".to_owned())]);
     let old = meta.open(UploadBegin { tags, ..begin(1) });
     store(&mut meta, 1, old, true);
@@ -115,11 +115,6 @@ fn with_unreadable_video() -> (TestMeta, AssetId) {
     let mark = Command::AssetsUnreadable { assets: vec![old], is_unreadable: true };
     assert_eq!(meta.run(mark), Response::Done);
     (meta, old)
-}
-
-#[test]
-fn each_new_command_needs_the_new_version() {
-    assert!(entries().iter().all(|entry| entry.command.version() == 15));
 }
 
 #[test]
@@ -169,7 +164,7 @@ fn a_repair_of_a_video_that_was_replaced_meanwhile_lists_nothing() {
 
 #[test]
 fn the_backup_that_was_noted_longest_ago_makes_room() {
-    let mut meta = upgraded();
+    let mut meta = TestMeta::new();
     for number in (0..KNOWN_BACKUPS_MAX).chain([0, KNOWN_BACKUPS_MAX]) {
         assert_eq!(meta.run(Command::BackupNote(backup(&format!("/{number}")))), Response::Done);
     }

@@ -93,7 +93,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         Command::PartPut { asset, version, ballot: Ballot(1), part },
         Command::VersionCommit { asset, version, tracks: vec![track], term },
     ];
-    let settings = SettingName::ALL.iter().filter(|name| name.command_version() == 12);
+    let settings = SettingName::ALL.iter().filter(|name| name.as_str().starts_with("tier."));
 
     let all = own
         .map(Command::from)

@@ -12,13 +12,13 @@ use crate::{
         },
     },
     testing::{
-        TestMeta, code, content_hash,
+        TestMeta, code, content_hash, index_put,
         invariant::all,
         tracks::{
             ASSET, accept, add, control, encoding, job_state, placed, refuse, remove, renew,
             request, take, write,
         },
-        upgrade, video_id,
+        video_id,
     },
 };
 
@@ -32,9 +32,8 @@ fn abort(version: u64, failure: Option<&str>) -> Command {
 
 #[test]
 fn nothing_new_is_stored_before_the_upgrade() {
-    let mut meta = TestMeta::new();
+    let mut meta = TestMeta::at_version(3);
     meta.upload(1, 1);
-    upgrade::upgrade_node(&mut meta, 1);
     let viewed = |meta: &mut TestMeta, version| {
         accept(
             meta,
@@ -127,7 +126,7 @@ fn a_job_can_be_cancelled_after_many_newer_ones_have_ended() {
 #[test]
 fn the_index_of_a_track_that_was_never_committed_is_removed() {
     let mut meta = encoding();
-    accept(&mut meta, [upgrade::index_put(ASSET, content_hash(2)), abort(2, None)]);
+    accept(&mut meta, [index_put(ASSET, content_hash(2)), abort(2, None)]);
     meta.housekeep(1);
     assert_eq!(all::<IndexPages>(&meta.tables).len(), 0);
 }

@@ -1,53 +1,130 @@
-//! Command versions after 3: when they are reached, the index by age, and rejoining.
+//! How the command version rises, the index by age, and rejoining.
+
+use std::collections::BTreeSet;
 
 use uuid::Uuid;
 use vs_core::{
     error::ErrorCode,
     hash::Hash,
     id::{AssetId, Epoch, NodeId, VideoId},
+    version::{COMMAND_VERSION, PREVIOUS_VERSION},
 };
 
 use crate::{
     meta::{
-        Command, Txn, UploadBegin, VideoMatch,
-        apply::{blocked_by_old_node, next_upgrade_step},
-        table::{Response, VideoRecord, videos},
+        Command, CommandEntry, Txn, UpgradeStep, UploadBegin, VideoMatch,
+        table::{JobKind, JobState, NodeSpec, Response, VideoRecord, rejection::Reason, videos},
     },
     testing::{
-        TestMeta, begin, code, content_hash, join, removal, rotated_layout, spec,
-        upgrade::{index_put, new_spec, upgrade_node},
+        TestMeta, begin, code, content_hash, index_put, join, removal, rotated_layout, spec,
         video_id,
     },
 };
 
+/// What `golden/commands-v26.bin` holds.
+pub(super) fn entries() -> Vec<CommandEntry> {
+    let command = Command::VersionRaise { version: 26, skipped: [NodeId(2)].into() };
+    vec![CommandEntry { wall_ms: 1, client: None, command }]
+}
+
+fn join_with_version(key: u128, version: u32) -> Command {
+    let spec = NodeSpec { version: format!("0.1.0+commands.{version}"), ..spec() };
+    Command::NodeJoin { key: Uuid::from_u128(key), spec }
+}
+
+fn step(meta: &TestMeta, skippable: &[u64]) -> UpgradeStep {
+    let skippable: BTreeSet<_> = skippable.iter().copied().map(NodeId).collect();
+    meta.view().upgrade_step(&skippable).expect("readable")
+}
+
+/// Takes the next step, and returns the version that the cluster then has.
+#[track_caller]
+fn take_step(meta: &mut TestMeta, skippable: &[u64]) -> u32 {
+    let UpgradeStep::Propose(command) = step(meta, skippable) else { panic!("no step is due") };
+    assert_eq!(meta.run(*command), Response::Done);
+    meta.view().upgrade().expect("readable").version
+}
+
 #[test]
-fn new_commands_wait_for_all_nodes_and_then_old_ones_cannot_join() {
-    let mut meta = TestMeta::new();
-    upgrade_node(&mut meta, 1);
-    let step =
-        next_upgrade_step(&meta.tables).expect("readable").expect("the only node is upgraded");
-    meta.run(join(2));
-    let rejoin = Command::NodeRejoin { key: Uuid::nil(), spec: new_spec(), previous: NodeId(1) };
-    assert!(blocked_by_old_node(&meta.tables, &rejoin).expect("readable").is_some());
-    assert_eq!(next_upgrade_step(&meta.tables), Ok(None));
-    let of_old_node =
-        Command::NodeRejoin { key: Uuid::nil(), spec: new_spec(), previous: NodeId(2) };
-    assert_eq!(blocked_by_old_node(&meta.tables, &of_old_node), Ok(None));
-    assert_eq!(code(&meta.run(step.clone())), Some(ErrorCode::NotSupported));
+fn the_version_waits_for_an_older_node_until_that_is_removed() {
+    let mut meta = TestMeta::at_version(PREVIOUS_VERSION);
+    meta.run(join_with_version(2, PREVIOUS_VERSION));
+    assert_eq!(step(&meta, &[]), UpgradeStep::WaitFor([NodeId(2)].into()));
+
     meta.run(removal(2));
-    assert_eq!(meta.run(step), Response::Done);
-    assert_eq!(code(&meta.run(join(3))), Some(ErrorCode::NotSupported));
-    let downgrade = Command::NodeUpdate { node: NodeId(1), spec: spec(), dirs: vec![] };
-    assert_eq!(code(&meta.run(downgrade)), Some(ErrorCode::NotSupported));
-    assert_eq!(
-        (next_upgrade_step(&meta.tables), blocked_by_old_node(&meta.tables, &rejoin)),
-        (Ok(None), Ok(None))
-    );
+    assert_eq!(take_step(&mut meta, &[]), COMMAND_VERSION);
+    assert_eq!(step(&meta, &[]), UpgradeStep::Done);
+}
+
+#[test]
+fn an_older_node_that_joins_after_the_proposal_holds_the_version_back() {
+    let mut meta = TestMeta::at_version(PREVIOUS_VERSION);
+    let UpgradeStep::Propose(raise) = step(&meta, &[]) else { panic!("all nodes are ready") };
+
+    meta.run(join_with_version(2, PREVIOUS_VERSION));
+
+    assert_eq!(code(&meta.run(*raise)), Some(ErrorCode::NotSupported));
+}
+
+#[test]
+fn a_skipped_node_comes_back_only_with_the_new_build() {
+    let mut meta = TestMeta::at_version(PREVIOUS_VERSION);
+    meta.run(join_with_version(2, PREVIOUS_VERSION));
+    let old = meta.view().node(NodeId(2)).expect("readable").expect("joined").spec;
+    assert_eq!(take_step(&mut meta, &[2]), COMMAND_VERSION);
+
+    let start = |spec| Command::NodeUpdate { node: NodeId(2), spec, dirs: vec![] };
+    assert_eq!(code(&meta.run(start(old))), Some(ErrorCode::NotSupported));
+    assert_eq!(code(&meta.run(start(spec()))), None);
+}
+
+#[test]
+fn an_old_library_is_migrated_to_the_previous_version_first() {
+    let mut meta = TestMeta::at_version(14);
+    meta.run(join_with_version(2, 14));
+    assert!(meta.view().upgrade().expect("readable").needs_migration());
+
+    assert_eq!(take_step(&mut meta, &[2]), PREVIOUS_VERSION);
+
+    assert!(!meta.view().upgrade().expect("readable").needs_migration());
+    assert_eq!(step(&meta, &[]), UpgradeStep::WaitFor([NodeId(2)].into()));
+}
+
+#[test]
+fn a_migration_pauses_shrinking_only_if_it_would_start_it() {
+    for (version, has_video, expected) in
+        [(8, true, Some(JobState::Paused)), (8, false, None), (9, true, None)]
+    {
+        let mut meta = TestMeta::at_version(version);
+        if has_video {
+            meta.upload(1, 1);
+        }
+
+        take_step(&mut meta, &[]);
+
+        let jobs = meta.view().jobs(None, 10).expect("readable");
+        let shrink = jobs.iter().find(|job| job.kind == JobKind::Shrink);
+        assert_eq!(shrink.map(|job| job.state), expected, "from version {version}");
+    }
+}
+
+#[test]
+fn only_commands_of_the_new_version_wait_for_it() {
+    let refusal = |has, needed| {
+        let refusal = TestMeta::at_version(has).view().refusal_of_version(needed);
+        refusal.expect("readable").map(vs_core::error::Failure::from)
+    };
+
+    let too_early = refusal(PREVIOUS_VERSION, COMMAND_VERSION).expect("it is refused");
+    assert_eq!(too_early.hint.as_deref(), Some("vsctl cluster upgrade finish"));
+    assert!(refusal(COMMAND_VERSION, COMMAND_VERSION).is_none());
+    // The nodes of an old library announce their build before it is migrated.
+    assert!(refusal(14, PREVIOUS_VERSION).is_none());
 }
 
 #[test]
 fn existing_videos_are_indexed_in_steps_while_they_change() {
-    let mut meta = TestMeta::new();
+    let mut meta = TestMeta::at_version(3);
     let id = |n: u64| VideoId(Uuid::from_u128(Hash::of(&n.to_le_bytes()).leading_u64().into()));
 
     let mut txn = Txn::new(&meta.tables);
@@ -77,11 +154,9 @@ fn existing_videos_are_indexed_in_steps_while_they_change() {
     let writes = txn.into_writes();
     meta.tables.write(writes);
 
-    upgrade_node(&mut meta, 1);
     let mut steps = 0;
-    while let Some(step) = next_upgrade_step(&meta.tables).expect("readable") {
-        assert!(!meta.view().upgrade().expect("readable").has_age_index());
-        meta.run(step);
+    while meta.view().upgrade().expect("readable").needs_migration() {
+        take_step(&mut meta, &[]);
         (steps * 10..steps * 10 + 10).for_each(|n| {
             assert_eq!(meta.run(Command::VideoPurge { video: id(n) }), Response::Done)
         });
@@ -120,9 +195,8 @@ fn an_index_ends_with_its_asset() {
 
 #[test]
 fn an_upload_changes_a_restored_video_only_after_the_upgrade() {
-    let mut meta = TestMeta::new();
+    let mut meta = TestMeta::at_version(3);
     meta.upload(1, 1);
-    upgrade_node(&mut meta, 1);
     for (version, expected) in [(4, (begin(1).title, None)), (5, ("new".to_owned(), Some(7)))] {
         meta.run(Command::Upgrade { version: version.into() });
         meta.run(Command::VideoTrash { video: video_id(1) });
@@ -140,7 +214,6 @@ fn an_upload_changes_a_restored_video_only_after_the_upgrade() {
 
 #[test]
 fn a_code_is_also_read_from_a_map() {
-    use crate::meta::table::rejection::Reason;
     let stored = vs_core::codec::encode(&serde_json::json!({"no_node": {"node": 2}}));
     assert_eq!(vs_core::codec::decode(&stored).ok(), Some(Reason::NoNode { node: NodeId(2) }));
 }
@@ -153,11 +226,8 @@ fn a_node_rejoins_once_with_its_directories_and_slots() {
     let before = rotated_layout(Epoch(2), &[1, 2, 3].map(NodeId));
     meta.run(Command::LayoutSet { layout: before.clone() });
 
-    let rejoin = |key| Command::NodeRejoin {
-        key: Uuid::from_u128(key),
-        spec: new_spec(),
-        previous: NodeId(1),
-    };
+    let rejoin =
+        |key| Command::NodeRejoin { key: Uuid::from_u128(key), spec: spec(), previous: NodeId(1) };
     for _ in 0..2 {
         assert_eq!(meta.run(rejoin(8)), Response::Node { node: NodeId(4), dirs: vec![] });
     }

@@ -33,7 +33,6 @@ use crate::{
         TestMeta, begin, code,
         pieces::{PieceAct, act, lease, of_360p, run_request},
         tracks::{ASSET, accept, refuse, request, with_video},
-        upgrade::upgraded,
         video_id,
     },
 };
@@ -161,17 +160,9 @@ fn a_draft_is_completed_by_the_rules_that_it_began_with() {
     accept(&mut meta, [of_360p(PieceCommand::Take(next))]);
 }
 
-#[test]
-fn the_new_commands_wait_for_version_25() {
-    let all =
-        [entries(), access_entries(), stripe_entries(), recovery_entries(), picture_entries()]
-            .concat();
-    assert!(all.iter().all(|entry| entry.command.version() == 25));
-}
-
 /// Returns a library with one log-in on a TV.
 fn library_with_tv() -> TestMeta {
-    let mut meta = upgraded();
+    let mut meta = TestMeta::new();
     let login =
         TokenRecord::new(LOGIN, Grant::Screen { pin: Some(Hash([6; 32])) }, Some(account(1)), "");
     for command in [

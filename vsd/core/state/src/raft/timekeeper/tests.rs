@@ -3,7 +3,7 @@ use vs_core::id::NodeId;
 use super::*;
 use crate::{
     meta::table::SettingName,
-    testing::{TestMeta, begin, code, upgrade::upgraded, upload_id, video_id},
+    testing::{TestMeta, begin, code, upload_id, video_id},
 };
 
 /// A state machine with a leader that polls every second.
@@ -51,7 +51,7 @@ impl Leader {
 
 #[test]
 fn an_idle_leader_ticks_twice_in_ten_minutes_and_loses_no_time() {
-    let mut meta = upgraded();
+    let mut meta = TestMeta::new();
     meta.upload(1, 1);
     let mut leader = Leader::of(meta);
     leader.wait_s(60);
@@ -63,13 +63,8 @@ fn an_idle_leader_ticks_twice_in_ten_minutes_and_loses_no_time() {
 }
 
 #[test]
-fn before_the_upgrade_is_finished_it_ticks_every_second() {
-    assert_eq!(Leader::of(TestMeta::new()).wait_s(100), 100);
-}
-
-#[test]
 fn a_lease_that_ends_the_idle_time_lasts_and_then_expires_on_time() {
-    let mut leader = Leader::of(upgraded());
+    let mut leader = Leader::of(TestMeta::new());
     leader.run(Command::SettingSet { name: SettingName::UploadLease, value: 100_000 });
     leader.wait_s(250);
     leader.run(Command::UploadBegin(Box::new(begin(1))));
@@ -86,7 +81,7 @@ fn a_lease_that_ends_the_idle_time_lasts_and_then_expires_on_time() {
 
 #[test]
 fn the_trash_is_emptied_on_time() {
-    let mut meta = upgraded();
+    let mut meta = TestMeta::new();
     meta.upload(1, 1);
     let mut leader = Leader::of(meta);
     leader.run(Command::SettingSet { name: SettingName::TrashKeep, value: 120_000 });
@@ -101,7 +96,7 @@ fn the_trash_is_emptied_on_time() {
 
 #[test]
 fn a_frozen_leader_counts_two_seconds() {
-    let mut leader = Leader::of(upgraded());
+    let mut leader = Leader::of(TestMeta::new());
     leader.wait_s(100);
 
     leader.now += Duration::from_secs(200);
@@ -111,7 +106,7 @@ fn a_frozen_leader_counts_two_seconds() {
 
 #[test]
 fn time_goes_on_after_a_restart_within_the_term() {
-    let mut leader = Leader::of(upgraded());
+    let mut leader = Leader::of(TestMeta::new());
     leader.wait_s(20);
 
     leader.timekeeper = Timekeeper::new(leader.timekeeper.term(), Timing::STANDARD, leader.now);
