@@ -127,38 +127,6 @@ pub enum AccessCommand {
     },
 }
 
-impl AccessCommand {
-    /// See [`Command::version`](super::Command::version).
-    pub fn version(&self) -> u32 {
-        match self {
-            Self::PinAttempt { .. } => 25,
-            Self::Audit { entries } if entries.iter().any(|it| it.facts.targets.is_some()) => 25,
-            Self::GroupAdd { .. }
-            | Self::GroupSet { .. }
-            | Self::GroupRemove { .. }
-            | Self::ExternalLogin { profile: Some(_), .. }
-            | Self::ExternalLogin { role: AccountRole::Editor, .. } => 16,
-            Self::AccountAdd { changes, .. } | Self::AccountSet { changes, .. } => {
-                changes.version()
-            }
-            Self::ExternalLogin { .. } | Self::SessionRefresh { .. } => 14,
-            Self::TokenAdd(token) if token.refreshes.is_some() => 14,
-            Self::InvitationAccept { .. } => 10,
-            Self::TokenRevokeWithLinks { .. } | Self::OwnerSet { .. } => 9,
-            Self::TokenAdd(token) if token.made_by.is_some() => token.version().max(9),
-            Self::TokenAdd(token) => token.version(),
-            Self::Secure { .. }
-            | Self::StageReached { .. }
-            | Self::AdminToken { .. }
-            | Self::AccountRemove { .. }
-            | Self::TokenRevoke { .. }
-            | Self::TokenUse { .. }
-            | Self::ViewersSet { .. }
-            | Self::Audit { .. } => 8,
-        }
-    }
-}
-
 /// Changes to an account. A field that is `None` stays as it is.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountChanges {
@@ -176,21 +144,6 @@ pub struct AccountChanges {
     /// The folders in which the age limit allows unrated videos. Ignored without an age limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unrated_in: Option<BTreeSet<FolderPath>>,
-}
-
-impl AccountChanges {
-    /// The command version that they need.
-    pub(super) fn version(&self) -> u32 {
-        if self.unrated_in.is_some() {
-            return 25;
-        }
-        if self.age_limit.is_some() {
-            return 24;
-        }
-
-        let is_editor = self.role == Some(AccountRole::Editor);
-        if is_editor || self.display_name.is_some() || self.limit.is_some() { 16 } else { 8 }
-    }
 }
 
 /// What an account is to reach from now on.

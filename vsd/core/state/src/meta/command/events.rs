@@ -47,22 +47,3 @@ pub enum EventsCommand {
     /// Only adds the event at which search indexes are built again.
     SearchRebuild,
 }
-
-impl EventsCommand {
-    /// See [`Command::version`](super::Command::version).
-    pub fn version(&self) -> u32 {
-        match self {
-            Self::AlarmSet { alarm: Alarm::MetadataDiverged(_), .. } => 24,
-            Self::SinkAdd { spec, .. } | Self::SinkSet { spec } if spec.notifier.is_some() => 24,
-            Self::SinkProgressed { progress, .. } if !progress.announced.is_empty() => 24,
-            Self::SinkAdd { .. }
-            | Self::SinkSet { .. }
-            | Self::SinkPause { .. }
-            | Self::SinkReplay { .. }
-            | Self::SinkRemove { .. }
-            | Self::SinkProgressed { .. }
-            | Self::AlarmSet { .. }
-            | Self::SearchRebuild => 11,
-        }
-    }
-}

@@ -64,23 +64,6 @@ pub enum StreamCommand {
     },
 }
 
-impl StreamCommand {
-    /// See [`Command::version`](super::Command::version).
-    pub fn version(&self) -> u32 {
-        match self {
-            Self::Create(new) if !new.schedule.is_default() => 20,
-            Self::SetTimes { .. } | Self::Break { .. } | Self::Resume | Self::NotePeak { .. } => 20,
-            Self::Create(_)
-            | Self::SetKey { .. }
-            | Self::Publish { .. }
-            | Self::Append(_)
-            | Self::Disconnect { .. }
-            | Self::End
-            | Self::Remove => 13,
-        }
-    }
-}
-
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewStream {
     pub key: Hash,
@@ -140,18 +123,4 @@ pub enum ChatCommand {
         uncut: VideoId,
         kept: KeptRange,
     },
-}
-
-impl ChatCommand {
-    /// See [`Command::version`](super::Command::version).
-    pub fn version(&self) -> u32 {
-        match self {
-            Self::CopyFrom { .. } => 20,
-            Self::Post(_)
-            | Self::Delete { .. }
-            | Self::SetMode { .. }
-            | Self::Mute { .. }
-            | Self::Restore { .. } => 13,
-        }
-    }
 }

@@ -48,27 +48,6 @@ pub enum PieceCommand {
     },
 }
 
-impl PieceCommand {
-    /// See [`Command::version`](super::Command::version).
-    pub fn version(&self) -> u32 {
-        match self {
-            Self::Want { .. }
-            | Self::Withdraw { .. }
-            | Self::Take(_)
-            | Self::Renew { .. }
-            | Self::Put(_)
-            | Self::Release { .. }
-            | Self::ChangeEncoder { .. }
-            | Self::Fail { .. }
-            | Self::Lost { .. } => 14,
-        }
-    }
-
-    pub(super) fn needs_version_25(&self) -> bool {
-        matches!(self, Self::Take(request) if !request.rules.is_v1())
-    }
-}
-
 /// A worker asks for a lease on consecutive pieces that nobody has.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunRequest {

@@ -46,24 +46,3 @@ pub enum PlaylistCommand {
         before: Option<VideoId>,
     },
 }
-
-impl PlaylistCommand {
-    /// See [`Command::version`](super::Command::version).
-    pub fn version(&self) -> u32 {
-        match self {
-            Self::ContributorsSet { .. } | Self::Contribute { .. } => 24,
-            Self::Create(playlist) | Self::Restore { playlist, .. }
-                if !playlist.album.is_default() =>
-            {
-                24
-            }
-            Self::Create(_)
-            | Self::Edit { .. }
-            | Self::Add { .. }
-            | Self::Move { .. }
-            | Self::Remove { .. }
-            | Self::Delete
-            | Self::Restore { .. } => 21,
-        }
-    }
-}

@@ -43,26 +43,6 @@ pub enum RestoreCommand {
     MissingNotifiers(BTreeMap<String, NotifierKind>),
 }
 
-impl RestoreCommand {
-    /// See [`Command::version`](super::Command::version).
-    pub fn version(&self) -> u32 {
-        match self {
-            Self::MissingNotifiers(_) => 25,
-            Self::Video(video) if video.days.iter().any(|(_, day)| day.served_bytes > 0) => 24,
-            Self::Video(RestoredVideo { media: Some(media), .. })
-                if media.recorded_offset_minutes.is_some() =>
-            {
-                24
-            }
-            Self::Video(video) if !video.days.is_empty() => 18,
-            Self::Link(link) => link.version().max(9),
-            Self::Account { changes, .. } if changes.version() == 16 => 16,
-            Self::Account { external_id: Some(_), .. } => 14,
-            Self::Account { .. } | Self::AccessDone { .. } | Self::Video(_) => 9,
-        }
-    }
-}
-
 /// What a backup knows about a video besides its content and description.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestoredVideo {

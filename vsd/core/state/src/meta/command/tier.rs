@@ -130,35 +130,3 @@ pub enum TierCommand {
         term: LeaderTerm,
     },
 }
-
-impl TierCommand {
-    /// See [`Command::version`](super::Command::version).
-    pub fn version(&self) -> u32 {
-        match self {
-            Self::ObjectLost { .. }
-            | Self::ReadFailed { .. }
-            | Self::ObjectsVerified { .. }
-            | Self::KeepsVersions { .. }
-            | Self::ScrubFailed { .. }
-            | Self::SnapshotRequest { .. }
-            | Self::SnapshotWritten { .. }
-            | Self::SnapshotFailed { .. } => 15,
-            Self::BackupSchedule { schedule: Some(schedule) } if schedule.folder.is_some() => 15,
-
-            Self::Add { .. }
-            | Self::Set { .. }
-            | Self::Claim { .. }
-            | Self::Remove { .. }
-            | Self::Trouble { .. }
-            | Self::Assign { .. }
-            | Self::VersionBegin { .. }
-            | Self::ObjectsChecked { .. }
-            | Self::ScrubBegin { .. }
-            | Self::ScrubStop { .. }
-            | Self::ScrubPause { .. }
-            | Self::ScrubProgressed { .. }
-            | Self::BackupSchedule { .. }
-            | Self::BackupEnded { .. } => 12,
-        }
-    }
-}

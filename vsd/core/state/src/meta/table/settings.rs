@@ -162,28 +162,7 @@ settings! {
         "who may register: nobody, people with an invitation, or anyone who can reach the library";
 }
 
-impl SettingName {
-    /// The command version that brought it.
-    pub fn command_version(self) -> u32 {
-        match self {
-            Self::RedundancyCold => 25,
-            Self::RenditionsLadder => 23,
-            Self::PolicyViewDays => 18,
-            Self::RenditionsBackground | Self::RedundancyCopies | Self::AccountsRegistration => 14,
-            Self::LiveGrace => 13,
-            Self::TierAuto
-            | Self::TierAfter
-            | Self::TierFullPercent
-            | Self::TierRate
-            | Self::TierScrubInterval
-            | Self::TierScrubRate => 12,
-            Self::EventsKeep | Self::EventsMax | Self::TranscriptsAuto => 11,
-            Self::OriginalsDerive => 9,
-            Self::AuditKeep => 8,
-            _ => 3,
-        }
-    }
-}
+impl SettingName {}
 
 impl fmt::Display for SettingName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

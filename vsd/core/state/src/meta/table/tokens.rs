@@ -95,20 +95,6 @@ impl Grant {
                 | Self::PlaylistLink { may_download: true, .. }
         )
     }
-
-    /// The command version that a node needs to decode it.
-    pub fn version(&self) -> u32 {
-        match self {
-            Self::Phone { refuses_audio: true, .. } => 25,
-            Self::Phone { .. } | Self::Screen { .. } => 24,
-            Self::App => 22,
-            Self::PlaylistLink { .. } => 21,
-            Self::ChannelLink { .. } => 20,
-            Self::Api { scopes } if scopes.contains(&Scope::Edit) => 16,
-            Self::FolderLink { .. } | Self::Invitation => 10,
-            Self::Api { .. } | Self::Session | Self::Join { .. } | Self::Link { .. } => 8,
-        }
-    }
 }
 
 /// A token. Its times are wall time, so it also expires while the cluster is off.
@@ -156,18 +142,6 @@ impl TokenRecord {
             frame_sites: Vec::new(),
             hides_private: false,
             wrong_pins_until_ms: None,
-        }
-    }
-
-    /// The command version that a node needs to decode it.
-    #[must_use]
-    pub fn version(&self) -> u32 {
-        if self.hides_private {
-            24
-        } else if self.frame_sites.is_empty() {
-            self.grant.version()
-        } else {
-            self.grant.version().max(20)
         }
     }
 

@@ -88,10 +88,6 @@ impl Redundancy {
             _ => default,
         }
     }
-
-    pub(crate) fn needs_version_25(self) -> bool {
-        matches!(self, Self::NarrowErasure { .. })
-    }
 }
 
 /// What to do if the library already has this content.
@@ -134,10 +130,6 @@ impl ListingRules {
     #[must_use]
     pub fn is_default(&self) -> bool {
         *self == Self::default()
-    }
-
-    pub(crate) fn needs_version_25(&self) -> bool {
-        self.same_as.is_some() || self.confinement == Some(Confinement::Trashed)
     }
 }
 
