@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::AccountId,
     text::counted,
 };
@@ -112,12 +111,12 @@ impl AccessService {
         } else {
             let command = if action == AccountAction::Add {
                 name = name_of_new(&state.view(), &name, &mut changes)?;
-                complete_age_limit(&state.view(), None, &mut changes)?;
+                complete_age_limit(None, &mut changes)?;
                 let account = AccountId::from_random(rand::random());
                 AccessCommand::AccountAdd { account, name: name.clone(), changes }
             } else {
                 let before = find_account(&state.view(), &name)?;
-                complete_age_limit(&state.view(), Some(&before), &mut changes)?;
+                complete_age_limit(Some(&before), &mut changes)?;
                 let account = before.id;
                 name = before.name;
                 if action == AccountAction::Remove {
@@ -300,7 +299,6 @@ fn age_limit_of(request: &v1::AccountRequest) -> Result<Option<NewAgeLimit>, Fai
 /// Gives an age limit that is being saved its folders for unrated videos: those that the changes
 /// name, or else those that the account has, or else none.
 fn complete_age_limit(
-    view: &View<'_>,
     before: Option<&AccountRecord>,
     changes: &mut AccountChanges,
 ) -> Result<(), Failure> {
@@ -314,11 +312,7 @@ fn complete_age_limit(
             let what = "folders for unrated videos require an age limit";
             return Err(Failure::new(ErrorCode::Invalid, what).hint("also set an age limit"));
         }
-        view.upgrade()?.require(Feature::UnratedFolders)?;
-    } else if has_limit
-        && changes.age_limit.is_some()
-        && view.upgrade()?.supports(Feature::UnratedFolders)
-    {
+    } else if has_limit && changes.age_limit.is_some() {
         changes.unrated_in =
             Some(before.and_then(|account| account.unrated_in.clone()).unwrap_or_default());
     }
@@ -405,11 +399,6 @@ fn warnings_of_new_owner(
 }
 
 impl AccessService {
-    /// Whether an age limit can have folders for unrated videos, which needs a finished upgrade.
-    pub fn has_unrated_folders(&self) -> Result<bool, Failure> {
-        Ok(self.meta.local().view().upgrade()?.supports(Feature::UnratedFolders))
-    }
-
     /// All accounts, by name.
     #[boxed]
     pub async fn list_accounts(&self) -> Result<Vec<v1::Account>, Failure> {

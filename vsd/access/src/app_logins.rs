@@ -1,8 +1,6 @@
 //! The log-ins of Jellyfin's apps. Each device has a token of its own, which is only for watching.
 
-use vs_core::{
-    error::Failure, feature::Feature, hash::Hash, text::sanitize, token::Secret, unit::millis,
-};
+use vs_core::{error::Failure, hash::Hash, text::sanitize, token::Secret, unit::millis};
 use vsd_base::{boxed, call::Call, system::wall_ms};
 use vsd_core_state::meta::table::{AccountRecord, Grant, TokenRecord};
 
@@ -24,7 +22,6 @@ impl AccessService {
         password: String,
         device: &str,
     ) -> Result<Secret, Failure> {
-        self.meta.local().view().upgrade()?.require(Feature::Apps)?;
         let account = self.logins.passwords.verify(&self.meta, call, name, password).await?;
 
         let secret = Secret(rand::random());

@@ -7,7 +7,6 @@ use std::{io::IsTerminal, time::Duration};
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     text::shell_quote_path,
     token::{Secret, Token},
     unit::millis,
@@ -50,9 +49,7 @@ pub(crate) async fn invite_owner(
     token: &Token,
 ) -> Result<(), Failure> {
     let state = meta.read().await?;
-    if !state.view().upgrade()?.supports(Feature::Library)
-        || !config.node.roles.contains(&Role::Gateway)
-    {
+    if !config.node.roles.contains(&Role::Gateway) {
         tracing::warn!("to use a browser, set a password: vsctl user set admin --password");
         return Ok(());
     }

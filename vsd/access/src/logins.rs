@@ -3,14 +3,12 @@
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use moka::future::Cache;
-use vs_core::{
-    error::Failure, feature::Feature, hash::Hash, id::AccountId, token::Secret, unit::millis,
-};
+use vs_core::{error::Failure, hash::Hash, id::AccountId, token::Secret, unit::millis};
 use vsd_base::{boxed, call::Call, config::Config, metrics::Metrics, system::wall_ms};
 use vsd_core_state::meta::{
     AccessCommand, ExternalProfile, View,
     table::{
-        AccountRecord, AccountRole, Grant, GroupRecord, Reason, Rejection, TokenRecord,
+        AccountRecord, Grant, GroupRecord, Reason, Rejection, TokenRecord,
         groups::{GROUPS_MAX, REPORTED_GROUPS_MAX},
     },
 };
@@ -116,13 +114,13 @@ impl Logins {
     /// Adds the person's account, or updates its role, its display name and its groups.
     async fn store(&self, meta: &Meta, person: &Person) -> Result<AccountRecord, Failure> {
         let new = AccountId::from_random(rand::random());
-        let (role, profile) = storable(&meta.local().view(), person)?;
+        let profile = Some(profile_of(&meta.local().view(), person)?);
         let login = AccessCommand::ExternalLogin {
             account: new,
             name: person.name.clone(),
             external_id: person.id.clone(),
             issued_s: person.issued_s,
-            role,
+            role: person.role,
             profile,
         };
         let state = meta.change_as_node(login).await?;
@@ -142,17 +140,8 @@ impl Logins {
     }
 }
 
-/// What this cluster can store of a person.
-fn storable(
-    view: &View<'_>,
-    person: &Person,
-) -> Result<(AccountRole, Option<ExternalProfile>), Failure> {
-    if !view.upgrade()?.supports(Feature::Groups) {
-        let role =
-            if person.role == AccountRole::Editor { AccountRole::Uploader } else { person.role };
-        return Ok((role, None));
-    }
-
+/// The profile of a person, with no more groups than an account can have.
+fn profile_of(view: &View<'_>, person: &Person) -> Result<ExternalProfile, Failure> {
     let mut groups = person.groups.clone();
     if let Some(all) = groups.as_mut().filter(|all| all.len() > REPORTED_GROUPS_MAX) {
         tracing::warn!(name = person.name, groups = all.len(), "an OIDC user has too many groups");
@@ -161,16 +150,15 @@ fn storable(
         let by_use = all.intersection(&known).chain(all.difference(&known));
         *all = by_use.take(REPORTED_GROUPS_MAX).cloned().collect();
     }
-    Ok((person.role, Some(ExternalProfile { display_name: person.display_name.clone(), groups })))
+    Ok(ExternalProfile { display_name: person.display_name.clone(), groups })
 }
 
 /// The person's account, unless the token has news for it.
 fn account_if_current(view: &View<'_>, person: &Person) -> Result<Option<AccountRecord>, Failure> {
     let Some(account) = view.account_of(&person.id)? else { return Ok(None) };
-    let (role, profile) = storable(view, person)?;
 
-    let mut has_news = account.role != account.role_within_limit(role);
-    if let Some(reported) = profile.and_then(|profile| profile.groups) {
+    let mut has_news = account.role != account.role_within_limit(person.role);
+    if let Some(reported) = profile_of(view, person)?.groups {
         let groups = view.groups()?.into_iter().filter(GroupRecord::is_of_provider);
         let (own, others): (Vec<_>, Vec<_>) =
             groups.partition(|it| account.groups.contains(&it.id));

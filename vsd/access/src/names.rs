@@ -1,7 +1,7 @@
 //! Makes the name of an account, and its display name, from what people call themselves.
 
 use unicode_normalization::UnicodeNormalization;
-use vs_core::{error::Failure, feature::Feature, text::fold};
+use vs_core::{error::Failure, text::fold};
 use vsd_core_state::meta::{
     AccountChanges, View,
     table::{
@@ -25,10 +25,7 @@ pub(crate) fn name_of_new(
     if let Some(AccountRecord { name, .. }) = view.accounts_called(typed)?.pop() {
         return Err(Rejection::from(Reason::AccountExists { name }).into());
     }
-    if name.chars().all(is_name_char)
-        || !is_personal_name(typed)
-        || !view.upgrade()?.supports(Feature::Groups)
-    {
+    if name.chars().all(is_name_char) || !is_personal_name(typed) {
         return Ok(name);
     }
 

@@ -3,7 +3,6 @@
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     text::fold,
 };
 use vs_library::{file_names::portable_name, folder::FolderPath};
@@ -60,7 +59,6 @@ impl AccessService {
         let state = self.meta.read().await?;
         let view = state.view();
         view.security()?.ok_or(Rejection::from(Reason::NotSecured))?;
-        view.upgrade()?.require(Feature::Phones)?;
         let account = account_of_api_token(&view, &call.caller, &request.account)?;
         let name = request.name.trim();
         check_new_phone(&account, name)?;
@@ -117,10 +115,9 @@ impl AccessService {
         account: &AccountRecord,
         earlier: Option<&TokenRecord>,
     ) -> Result<PhonePlan, Failure> {
-        let upgrade = self.meta.local().view().upgrade()?;
         let (known_folder, refuses_audio) = match earlier.map(|token| &token.grant) {
             Some(Grant::Phone { folder, refuses_audio }) => (Some(folder.clone()), *refuses_audio),
-            _ => (None, upgrade.supports(Feature::PrivatePhones)),
+            _ => (None, true),
         };
 
         if !request.default_folder {

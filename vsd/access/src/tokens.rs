@@ -6,7 +6,6 @@ use std::{cmp::Reverse, collections::BTreeSet};
 use vs_core::{
     embed::FrameSite,
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::Hash,
     id::AccountId,
     limit::ID_PREFIX_MIN,
@@ -237,8 +236,7 @@ async fn add(
 
     // A link or an invitation ends with the token that has made it.
     let maker = caller.holder().filter(|holder| !holder.is_from_provider());
-    let notes_maker = (grant.is_link() || grant == Grant::Invitation)
-        && view.upgrade()?.supports(Feature::LinkMakers);
+    let notes_maker = grant.is_link() || grant == Grant::Invitation;
     let now_ms = wall_ms();
     let token = TokenRecord {
         expires_ms: request.lifetime_ms.map(|ms| now_ms.saturating_add(ms)),
@@ -511,20 +509,17 @@ impl AccessService {
         let mut info =
             to_wire(&state.view(), &TokenRecord { revoked_ms: Some(wall_ms()), ..token.clone() })?;
 
-        // Before version 9 no link names the token that has made it.
         let hash = token.hash;
-        let knows_makers = state.view().upgrade()?.supports(Feature::LinkMakers);
-        let command =
-            if knows_makers && request.ends_links.unwrap_or(!is_logout(&call.caller, token)) {
-                let all = state.view().tokens()?;
-                let links = all
-                    .iter()
-                    .filter(|link| link.made_by == Some(hash) && link.is_open_link(wall_ms()));
-                info.ended_links = links.map(|link| link.hash.short()).collect();
-                AccessCommand::TokenRevokeWithLinks { hash }
-            } else {
-                AccessCommand::TokenRevoke { hash }
-            };
+        let command = if request.ends_links.unwrap_or(!is_logout(&call.caller, token)) {
+            let all = state.view().tokens()?;
+            let links = all
+                .iter()
+                .filter(|link| link.made_by == Some(hash) && link.is_open_link(wall_ms()));
+            info.ended_links = links.map(|link| link.hash.short()).collect();
+            AccessCommand::TokenRevokeWithLinks { hash }
+        } else {
+            AccessCommand::TokenRevoke { hash }
+        };
 
         change(&self.meta, &call.repeatable(), command, subject(&info), request.dry_run).await?;
         Ok(info)

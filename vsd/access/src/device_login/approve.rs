@@ -6,7 +6,6 @@ use futures::future::join_all;
 use vs_client::connect::{Client, channel::call};
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::Hash,
     unit::millis,
 };
@@ -15,7 +14,7 @@ use vsd_base::{boxed, call::Call, rpc::find_account, system::wall_ms};
 use vsd_core_state::{
     access::{caller::Caller, routes::Need},
     meta::{
-        AccessCommand, View,
+        AccessCommand,
         table::{AccountRecord, Grant, Reason, Rejection, Role, Scope, TokenRecord},
     },
 };
@@ -50,7 +49,7 @@ impl AccessService {
             call.caller.require(Need::Scope(Scope::Admin))?;
             find_account(&self.meta.read().await?.view(), &request.account)?
         };
-        let rights = checked_rights(&self.meta.local().view(), &request)?;
+        let rights = checked_rights(&request)?;
         let code = Code::parse(&request.code)?;
 
         let devices = &self.logins.devices;
@@ -171,16 +170,10 @@ fn expiry_for(account: &AccountRecord, approver: &Caller, lifetime: Duration) ->
     own_expiry_ms.min(wall_ms() + millis(SIGN_ON_LIFETIME))
 }
 
-fn checked_rights(
-    view: &View<'_>,
-    request: &v1::ApproveLoginRequest,
-) -> Result<DeviceRights, Failure> {
+fn checked_rights(request: &v1::ApproveLoginRequest) -> Result<DeviceRights, Failure> {
     // The rights of a later release must not be taken for all rights.
     let rights = DeviceRights::try_from(request.rights)
         .map_err(|_| Failure::new(ErrorCode::Invalid, "unknown device permissions"))?;
-    if rights != DeviceRights::All {
-        view.upgrade()?.require(Feature::SharedScreens)?;
-    }
 
     let pin = &request.pin;
     let what = if pin.is_empty() {

@@ -8,7 +8,6 @@ use std::{ops::RangeInclusive, sync::atomic::Ordering::Relaxed, time::Duration};
 use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::Hash,
     token::Secret,
 };
@@ -67,11 +66,6 @@ impl Seat {
 }
 
 impl AccessService {
-    /// Whether a device can get less than all rights, which needs a finished upgrade.
-    pub fn has_shared_screens(&self) -> Result<bool, Failure> {
-        Ok(self.meta.local().view().upgrade()?.supports(Feature::SharedScreens))
-    }
-
     /// Lists the people in the cookie of a TV whose log-ins have not ended.
     pub fn seats(&self, cookie: &str) -> Result<Vec<Seat>, Failure> {
         let SeatsCookie(secrets) = SeatsCookie::read(&self.meta, cookie).unwrap_or_default();
@@ -128,19 +122,15 @@ impl AccessService {
     /// Counts an attempt at a PIN, and fails after too many wrong ones. A right PIN goes through the log too, so that
     /// neither parallel guesses nor a node without a quorum get past the limit.
     async fn count_pin(&self, hash: Hash, is_right: bool) -> Result<(), Failure> {
-        let devices = &self.logins.devices;
-        let counted = if self.meta.local().view().upgrade()?.supports(Feature::PinAttempts) {
-            match self.meta.propose(AccessCommand::PinAttempt { hash, is_right }.into()).await? {
-                Response::Rejected(Rejection {
-                    reason: Reason::TooManyWrongPins { wait_ms },
-                    ..
-                }) => Err(Duration::from_millis(wait_ms)),
-                response => response.into_result().map(|_| Ok(()))?,
-            }
-        } else {
-            devices.count_pin(hash, is_right)
-        };
-        counted.map_err(|wait| devices.refusal("too many wrong PINs", wait))
+        match self.meta.propose(AccessCommand::PinAttempt { hash, is_right }.into()).await? {
+            Response::Rejected(Rejection {
+                reason: Reason::TooManyWrongPins { wait_ms }, ..
+            }) => Err(self
+                .logins
+                .devices
+                .refusal("too many wrong PINs", Duration::from_millis(wait_ms))),
+            response => Ok(response.into_result().map(drop)?),
+        }
     }
 
     fn seat_of(&self, sealed: SealedSecret) -> Result<Option<Seat>, Failure> {

@@ -13,7 +13,6 @@ use std::{
 use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::Hash,
     id::AccountId,
     sync::lock,
@@ -24,7 +23,7 @@ use vs_wire::v1;
 use vsd_base::{call::Call, metrics::Metrics};
 use vsd_core_state::{
     access::limits::{RateLimit, address_group},
-    meta::table::{Reason, Rejection, tokens::WRONG_PINS_PER_HOUR},
+    meta::table::{Reason, Rejection},
 };
 use vsd_meta::Meta;
 
@@ -85,7 +84,6 @@ pub struct DeviceLogins {
     waiting: Mutex<HashMap<Hash, v1::WaitingDevice>>,
     new_codes: Mutex<RateLimit<Option<IpAddr>>>,
     wrong_codes: Mutex<RateLimit<AccountId>>,
-    wrong_pins: Mutex<RateLimit<Hash>>,
     issued: AtomicU64,
     pub(super) approved: AtomicU64,
     pub(super) wrong: AtomicU64,
@@ -100,7 +98,6 @@ impl Default for DeviceLogins {
             waiting: Mutex::default(),
             new_codes: RateLimit::new(CODES_PER_MINUTE, minute).into(),
             wrong_codes: RateLimit::new(CODES_PER_MINUTE, minute).into(),
-            wrong_pins: RateLimit::new(WRONG_PINS_PER_HOUR, 60 * minute).into(),
             issued: 0.into(),
             approved: 0.into(),
             wrong: 0.into(),
@@ -121,11 +118,7 @@ impl DeviceLogins {
         meta.local().view().security()?.ok_or(Rejection::from(Reason::NotSecured))?;
         let (device, is_app) = match device {
             Device::Browser { user_agent } => (device_name(user_agent), false),
-            Device::App { client } => {
-                // An earlier release would confirm the code as a session with all scopes.
-                meta.local().view().upgrade()?.require(Feature::Apps)?;
-                (app_name(client).to_owned(), true)
-            }
+            Device::App { client } => (app_name(client).to_owned(), true),
         };
 
         let from = call.from.map(address_group);
@@ -211,17 +204,6 @@ impl DeviceLogins {
 
     pub(super) fn give_guess_back(&self, account: AccountId) {
         lock(&self.wrong_codes).give_back(&account);
-    }
-
-    /// Counts an attempt at the PIN of a log-in in this node's memory, for a cluster that cannot store it yet. After too
-    /// many wrong ones, returns how long to wait.
-    pub(super) fn count_pin(&self, login: Hash, is_right: bool) -> Result<(), Duration> {
-        let mut wrong_pins = lock(&self.wrong_pins);
-        wrong_pins.try_take(&login, self.began.elapsed())?;
-        if is_right {
-            wrong_pins.give_back(&login);
-        }
-        Ok(())
     }
 
     pub(super) fn refusal(&self, what: &str, wait: Duration) -> Failure {

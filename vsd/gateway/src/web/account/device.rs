@@ -169,7 +169,6 @@ pub(crate) async fn approval_page(
     };
 
     let code = Code::parse(&form.code)?;
-    let has_screens = gateway.access.has_shared_screens()?;
     let ago = span(Duration::from_millis(wall_ms().saturating_sub(asking.asked_at_ms)));
     let content = html! {
         .panel {
@@ -180,7 +179,7 @@ pub(crate) async fn approval_page(
             input type="hidden" name="code" value=(form.code);
             p { "Continue only if you can see the code " b { (code) } " on your own screen." }
             (account_field(&gateway, &call, &asking.account).await?)
-            (rights_fields(asking.is_app, has_screens))
+            (rights_fields(asking.is_app))
             (buttons("Sign in", "/"))
         }
     };
@@ -208,7 +207,7 @@ async fn account_field(gateway: &Gateway, call: &Call, own: &str) -> Result<Mark
     })
 }
 
-fn rights_fields(is_app: bool, has_screens: bool) -> Markup {
+fn rights_fields(is_app: bool) -> Markup {
     let all = if is_app {
         "Watch and download everything, including private videos"
     } else {
@@ -217,15 +216,13 @@ fn rights_fields(is_app: bool, has_screens: bool) -> Markup {
     html! {
         fieldset.audience {
             legend { "Anyone using that device can" }
-            @if has_screens {
-                label.row { input type="radio" name="rights" value="watch" checked; "Watch, except private videos and folders" }
-            }
-            @if has_screens && !is_app {
+            label.row { input type="radio" name="rights" value="watch" checked; "Watch, except private videos and folders" }
+            @if !is_app {
                 label.row { input type="radio" name="rights" value="watch_private"; "Watch, including private videos" }
             }
-            label.row { input type="radio" name="rights" value="all" checked[!has_screens]; (all) }
+            label.row { input type="radio" name="rights" value="all"; (all) }
         }
-        @if has_screens && !is_app {
+        @if !is_app {
             (seats::pin_field("PIN to stop children from switching to this account (optional)", false))
         }
     }

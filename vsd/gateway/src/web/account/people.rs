@@ -111,7 +111,7 @@ fn folders_of(ticked: &[String], typed: &str) -> v1::Folders {
 }
 
 impl PersonForm {
-    /// Builds the request that updates an account. Omits unchanged settings, so that the rest works before an upgrade is finished.
+    /// Builds the request that updates an account. It omits the settings that are unchanged.
     fn changes_to(&self, name: &str, before: Option<&v1::Account>) -> v1::AccountRequest {
         let had = before.and_then(|person| person.only.as_ref());
         let only = folders_of(&self.folder, &self.only);
@@ -207,11 +207,9 @@ async fn apply(
             request.any_age = age.is_none();
         }
 
-        // Before the upgrade is finished, a form without such folders still has to work.
         let unrated_in = folders_of(&form.unrated_folder, &form.unrated_in);
-        let is_sent = gateway.access.has_unrated_folders()? || !unrated_in.paths.is_empty();
         let had = before.and_then(|person| person.unrated_in.as_ref());
-        if age.is_some() && is_sent && had != Some(&unrated_in) {
+        if age.is_some() && had != Some(&unrated_in) {
             request.unrated_in = Some(unrated_in);
         }
     }
