@@ -118,7 +118,6 @@ fn shrink_state_name(state: ShrinkState) -> Option<&'static str> {
         ShrinkState::Running => Some("on"),
         ShrinkState::Paused => Some("paused"),
         ShrinkState::Off => Some("off"),
-        ShrinkState::AwaitsUpgrade => Some("awaits_upgrade"),
     }
 }
 

@@ -75,7 +75,6 @@ row! {
             IndexState::Ready => "ready",
             IndexState::Building => "building",
             IndexState::Failing => "failing",
-            IndexState::AwaitsUpgrade => "awaits_upgrade",
         },
         videos: u64 = index.videos,
         incomplete: u64 = index.incomplete,

@@ -504,10 +504,7 @@ impl upload_server::Upload for FakeDaemon {
                     "the cluster has no room for it",
                 ))
             })?;
-            return Ok(Response::new(v1::BeginResponse {
-                session: Some(session),
-                knows_in_advance: false,
-            }));
+            return Ok(Response::new(v1::BeginResponse { session: Some(session) }));
         }
 
         let (node, node_addr) = state.spool_node.clone().unwrap_or_default();
@@ -528,10 +525,7 @@ impl upload_server::Upload for FakeDaemon {
 
         let spool = state.spools.entry(request.upload.clone()).or_insert_with(fresh);
         spool.session.durable_offset = spool.bytes.len() as u64;
-        Ok(Response::new(v1::BeginResponse {
-            session: Some(spool.session.clone()),
-            knows_in_advance: state.overlapping_uploads > 1,
-        }))
+        Ok(Response::new(v1::BeginResponse { session: Some(spool.session.clone()) }))
     }
 
     async fn append(

@@ -9,7 +9,7 @@ use futures::{
 };
 use tokio::{fs::File, task::spawn_blocking, time::timeout};
 use tokio_util::io::ReaderStream;
-use vs_core::{error::Failure, feature::Feature, id::NodeId};
+use vs_core::{error::Failure, id::NodeId};
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call, config::Config, rpc::check_limit, system::wall_ms};
 use vsd_core_state::meta::{Command, LibraryCommand};
@@ -124,18 +124,14 @@ impl OperationsService {
         let meta = self.node.meta.clone();
         let state = meta.read().await?;
         let shrunk_ms = state.view().notes()?.shrunk_ms;
-        let records_time = state.view().upgrade()?.supports(Feature::RecoveryNotes);
-        let note = (records_time || shrunk_ms.is_some())
-            .then(|| Command::SnapshotSaved { shrunk_ms: shrunk_ms.unwrap_or_default() });
+        let note = Command::SnapshotSaved { shrunk_ms: shrunk_ms.unwrap_or_default() };
         drop(state);
 
         let file = meta.snapshot_file().await?;
         let bytes = ReaderStream::with_capacity(File::from_std(file), SNAPSHOT_BLOCK_BYTES);
 
         let note_saved = async move {
-            if let Some(note) = note
-                && let Err(error) = meta.change_as_node(note).await
-            {
+            if let Err(error) = meta.change_as_node(note).await {
                 tracing::warn!(%error, "cannot record that a snapshot was saved");
             }
             stream::empty()
@@ -165,11 +161,9 @@ impl OperationsService {
     ) -> Result<(), Failure> {
         let meta = &self.node.meta;
         let listed_ms = took_ms.map(|took_ms| wall_ms().saturating_sub(took_ms));
-        let state = meta.change(&call.repeatable(), Command::BackupDone, false).await?;
+        meta.change(&call.repeatable(), Command::BackupDone, false).await?;
 
-        if let Some(listed_ms) = listed_ms
-            && state.view().upgrade()?.supports(Feature::Library)
-        {
+        if let Some(listed_ms) = listed_ms {
             meta.change_as_node(LibraryCommand::BackupListed { listed_ms }).await?;
         }
         Ok(())

@@ -5,7 +5,7 @@
 
 use std::{collections::BTreeSet, time::Duration};
 
-use vs_core::{error::Failure, feature::Feature, id::NodeId, state::NodeState, text::counted};
+use vs_core::{error::Failure, id::NodeId, state::NodeState, text::counted};
 use vs_wire::v1;
 use vsd_base::boxed;
 use vsd_cluster::repair::executor::RepairerHandle;
@@ -31,10 +31,6 @@ pub async fn keep_watching(meta: Meta, repairer: RepairerHandle) {
 
 async fn update(meta: &Meta, repairer: &RepairerHandle) -> Result<(), Failure> {
     let Some(term) = meta.leader_term() else { return Ok(()) };
-    if !meta.local().view().upgrade()?.supports(Feature::Events) {
-        return Ok(());
-    }
-
     let raised = meta.local().view().alarms()?;
     let mut observed: Vec<_> = meta
         .node_infos(&meta.local().view())?
@@ -42,9 +38,7 @@ async fn update(meta: &Meta, repairer: &RepairerHandle) -> Result<(), Failure> {
         .flat_map(|node| observe_node(meta, node))
         .collect();
     observed.extend(observe_chunks(&repairer.status()));
-    if meta.local().view().upgrade()?.supports(Feature::DivergenceAlarm) {
-        observed.extend(observe_replicas(meta, &raised));
-    }
+    observed.extend(observe_replicas(meta, &raised));
 
     for (alarm, cause) in observed {
         if raised.contains(&alarm) != cause.is_some() {

@@ -1,6 +1,6 @@
 //! Reads the event stream for one caller, page by page.
 
-use vs_core::{error::Failure, event_type::TypeFilter, feature::Feature};
+use vs_core::{error::Failure, event_type::TypeFilter};
 use vs_wire::v1;
 use vsd_base::{boxed, system::wall_ms};
 use vsd_core_state::{
@@ -50,7 +50,6 @@ impl EventService {
         types: TypeFilter,
     ) -> Result<Follower, Failure> {
         let state = self.meta.freshest().await;
-        state.view().upgrade()?.require(Feature::Events)?;
         let bounds = state.view().journal_bounds()?;
 
         let after = match after {

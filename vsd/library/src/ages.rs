@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use tokio::task::block_in_place;
-use vs_core::{error::Failure, feature::Feature, id::VideoId, limit::PAGE_ITEMS_MAX};
+use vs_core::{error::Failure, id::VideoId, limit::PAGE_ITEMS_MAX};
 use vs_library::{
     about::About,
     naming::{VideoFacts, VideoKind},
@@ -25,12 +25,8 @@ pub async fn update_ages(meta: &Meta) -> Result<(), Failure> {
 
     let (state, catalog) = meta.catalog().await?;
     let of_films = block_in_place(|| catalog.outdated_film_ages());
-    let mut inherited = Vec::new();
-    let mut cuts = Vec::new();
-    if state.view().upgrade()?.supports(Feature::UnratedFolders) {
-        inherited = block_in_place(|| catalog.outdated_inherited_ages());
-        cuts = block_in_place(|| catalog.outdated_cuts());
-    }
+    let inherited = block_in_place(|| catalog.outdated_inherited_ages());
+    let cuts = block_in_place(|| catalog.outdated_cuts());
     drop(catalog);
 
     for ages in of_films.chunks(PAGE_ITEMS_MAX as usize) {

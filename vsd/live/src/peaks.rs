@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use vs_core::feature::Feature;
 use vsd_core_state::meta::{
     Command, StreamCommand,
     table::streams::{StreamRecord, StreamState},
@@ -35,9 +34,7 @@ impl LiveService {
     pub(crate) async fn note_peak(&self, stream: &StreamRecord) {
         let meta = &self.hub.meta;
         let viewers = self.viewers_of(stream);
-        let is_kept =
-            meta.local().view().upgrade().is_ok_and(|upgrade| upgrade.supports(Feature::Channels));
-        if !is_kept || stream.state() != StreamState::Live || viewers <= stream.peak_viewers {
+        if stream.state() != StreamState::Live || viewers <= stream.peak_viewers {
             return;
         }
 

@@ -11,7 +11,6 @@ use prost::Message;
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::VideoId,
     sync::lock,
 };
@@ -49,8 +48,6 @@ const ENGINE_PAUSE: Duration = Duration::from_secs(3);
 enum NoIndex {
     #[error("this node has no search index")]
     NotOnThisNode,
-    #[error("the cluster upgrade is not finished")]
-    AwaitsUpgrade,
     #[error("the search index is not built yet")]
     Building,
     #[error("the search engine is unavailable")]
@@ -147,9 +144,6 @@ impl SearchService {
         let is_away = lock(&self.engine_failed_at).is_some_and(|at| at.elapsed() < ENGINE_PAUSE);
         Ok(match &self.indexer {
             None => Err(NoIndex::NotOnThisNode),
-            Some(_) if !self.meta.local().view().upgrade()?.supports(Feature::Events) => {
-                Err(NoIndex::AwaitsUpgrade)
-            }
             Some(_) if is_away => Err(NoIndex::Away),
             Some(indexer) => Ok(&*indexer.engine),
         })

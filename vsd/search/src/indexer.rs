@@ -18,7 +18,6 @@ use vs_core::{
     backoff::Backoff,
     error::{ErrorCode, Failure},
     event_type::EventType,
-    feature::Feature,
     id::VideoId,
     limit::{PAGE_ITEMS_MAX, SIDECAR_BYTES_MAX},
     manifest::TrackKind,
@@ -131,7 +130,7 @@ impl Indexer {
     }
 
     async fn round(&self, retry: &mut Retry) -> Result<(), Failure> {
-        if !self.is_my_turn() || !self.meta.local().view().upgrade()?.supports(Feature::Events) {
+        if !self.is_my_turn() {
             return Ok(());
         }
 

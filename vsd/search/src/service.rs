@@ -11,7 +11,6 @@ use std::{
 use tokio::sync::Semaphore;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     sync::lock,
 };
 use vs_wire::v1::{self, IndexState};
@@ -120,10 +119,6 @@ impl SearchService {
     }
 
     async fn inspect(&self, indexer: &Indexer, index: &mut v1::SearchIndex) -> Result<(), Failure> {
-        if !self.meta.local().view().upgrade()?.supports(Feature::Events) {
-            index.set_state(IndexState::AwaitsUpgrade);
-            return Ok(());
-        }
         let checkpoint = indexer.engine.checkpoint().await?;
         let Some(checkpoint) = checkpoint.filter(|it| it.origin == indexer.origin) else {
             index.set_state(IndexState::Building);

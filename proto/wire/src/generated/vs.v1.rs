@@ -284,9 +284,6 @@ pub struct Chapter {
 pub struct BeginResponse {
     #[prost(message, optional, tag = "1")]
     pub session: ::core::option::Option<Session>,
-    /// False if a node of the cluster may ignore `in_advance`.
-    #[prost(bool, tag = "2")]
-    pub knows_in_advance: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AppendRequest {
@@ -8884,8 +8881,6 @@ pub enum ShrinkState {
     Paused = 2,
     /// The setting `originals.derive` is off.
     Off = 3,
-    /// The cluster version has not been raised yet.
-    AwaitsUpgrade = 4,
 }
 impl ShrinkState {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -8898,7 +8893,6 @@ impl ShrinkState {
             Self::Running => "SHRINK_STATE_RUNNING",
             Self::Paused => "SHRINK_STATE_PAUSED",
             Self::Off => "SHRINK_STATE_OFF",
-            Self::AwaitsUpgrade => "SHRINK_STATE_AWAITS_UPGRADE",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -8908,7 +8902,6 @@ impl ShrinkState {
             "SHRINK_STATE_RUNNING" => Some(Self::Running),
             "SHRINK_STATE_PAUSED" => Some(Self::Paused),
             "SHRINK_STATE_OFF" => Some(Self::Off),
-            "SHRINK_STATE_AWAITS_UPGRADE" => Some(Self::AwaitsUpgrade),
             _ => None,
         }
     }
@@ -23282,7 +23275,6 @@ pub enum IndexState {
     /// There is no complete index yet.
     Building = 2,
     Failing = 3,
-    AwaitsUpgrade = 4,
 }
 impl IndexState {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -23295,7 +23287,6 @@ impl IndexState {
             Self::Ready => "INDEX_STATE_READY",
             Self::Building => "INDEX_STATE_BUILDING",
             Self::Failing => "INDEX_STATE_FAILING",
-            Self::AwaitsUpgrade => "INDEX_STATE_AWAITS_UPGRADE",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -23305,7 +23296,6 @@ impl IndexState {
             "INDEX_STATE_READY" => Some(Self::Ready),
             "INDEX_STATE_BUILDING" => Some(Self::Building),
             "INDEX_STATE_FAILING" => Some(Self::Failing),
-            "INDEX_STATE_AWAITS_UPGRADE" => Some(Self::AwaitsUpgrade),
             _ => None,
         }
     }

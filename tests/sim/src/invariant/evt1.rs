@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use vs_core::{
     event_type::EventType,
-    feature::Feature,
     id::{JobId, NodeId, VideoId},
     limit::PAGE_ITEMS_MAX,
     manifest::TrackKind,
@@ -43,10 +42,6 @@ pub(crate) fn committed(
     mirror: &mut Option<Mirror>,
     view: View<'_>,
 ) -> Result<Option<String>, TableError> {
-    if !view.upgrade()?.supports(Feature::Events) {
-        return Ok(None);
-    }
-
     let truth = Mirror::of(view)?;
     let mut wrong = None;
     if let Some(mirror) = mirror {

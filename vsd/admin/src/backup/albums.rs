@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::{AccountId, VideoId},
 };
 use vs_library::folder::FolderPath;
@@ -43,11 +42,10 @@ pub(super) fn save(view: &View<'_>, album: &Album) -> Result<String, Failure> {
     Ok(serde_json::json!(saved).to_string())
 }
 
-pub(super) fn restore(view: &View<'_>, json: &str, ids: &IdsByName) -> Result<Album, Failure> {
+pub(super) fn restore(json: &str, ids: &IdsByName) -> Result<Album, Failure> {
     if json.is_empty() {
         return Ok(Album::default());
     }
-    view.upgrade()?.require(Feature::Albums)?;
     let saved: SavedAlbum = serde_json::from_str(json).map_err(|error| {
         Failure::new(ErrorCode::Invalid, "invalid playlist in the backup").because(error)
     })?;

@@ -4,7 +4,6 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     limit::PAGE_ITEMS_MAX,
 };
 use vs_library::folder::FolderPath;
@@ -61,7 +60,6 @@ pub(crate) async fn restore(
         )));
     }
     let state = meta.read().await?;
-    state.view().upgrade()?.require(Feature::Channels)?;
     let ids = IdsByName::of(&state.view())?;
 
     let mut answer = v1::RestoreChannelsResponse::default();

@@ -1,7 +1,7 @@
 //! What the library remembers of its backups, so that `vsctl` notices one that is gone, and `vsctl
 //! doctor` one that is damaged.
 
-use vs_core::{error::Failure, feature::Feature, limit::PAGE_ITEMS_MAX};
+use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call};
 use vsd_core_state::meta::{
@@ -60,23 +60,17 @@ fn edited_since_recovery(view: &View<'_>) -> Result<Option<v1::IdList>, Failure>
     }
 }
 
-/// Records what is known of a backup. It keeps nothing before the cluster version that has room for
-/// it.
+/// Records what is known of a backup.
 #[boxed]
 pub(crate) async fn note(meta: &Meta, call: &Call, backup: v1::KnownBackup) -> Result<(), Failure> {
-    let upgrade = meta.read().await?.view().upgrade()?;
-    if !upgrade.supports(Feature::Recovery) {
-        return Ok(());
-    }
-
     let known = KnownBackup {
         place: backup.place,
         run_ms: Some(backup.run_at_ms).filter(|ms| *ms > 0),
         all_read_ms: Some(backup.all_read_at_ms).filter(|ms| *ms > 0),
         damaged_videos: backup.damaged_videos,
         keeps_versions: backup.keeps_versions,
-        is_on_own_disk: backup.is_on_own_disk && upgrade.supports(Feature::BackupDiskNote),
-        is_disk_unknown: backup.is_disk_unknown && upgrade.supports(Feature::UnknownBackupDisks),
+        is_on_own_disk: backup.is_on_own_disk,
+        is_disk_unknown: backup.is_disk_unknown,
     };
     meta.change(&call.repeatable(), Command::BackupNote(known), false).await.map(drop)
 }

@@ -25,7 +25,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use vs_core::{
     embed::FrameSite,
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::Hash,
     id::{AccountId, ClusterId, PrincipalId},
     limit::PAGE_ITEMS_MAX,
@@ -165,19 +164,6 @@ impl BackupService {
         let (mut commands, ids) =
             people::restore(&state.view(), &request, known_until_ms, recovered_ms, &mut answer)?;
 
-        // A cluster that is not upgraded yet gets the rest. Its videos then keep the viewers of their
-        // folders as their own.
-        if !state.view().upgrade()?.supports(Feature::Library) {
-            request.folders.clear();
-            request.links.retain(|link| link.folder.is_empty());
-        }
-        if !state.view().upgrade()?.supports(Feature::Channels) {
-            request.links.retain(|link| link.channel.is_empty() && link.frame_sites.is_empty());
-        }
-        if !state.view().upgrade()?.supports(Feature::Playlists) {
-            request.links.retain(|link| link.playlist.is_empty());
-        }
-
         // The viewers come before the links, which they keep out of subfolders.
         let rules = state.view().folder_rules()?;
         request.folders.retain(|saved| may_be_lost || saved.set_at_ms > known_until_ms);
@@ -262,16 +248,11 @@ impl BackupService {
             viewers = folders::own_viewers(&state.view(), &video.folder(), owner, own, viewers)?;
         }
 
-        let has_served_bytes = state.view().upgrade()?.supports(Feature::ServedBytes);
-        let has_days = state.view().upgrade()?.supports(Feature::DailyViews);
-        let days = if has_days { request.days.as_slice() } else { &[] };
-        let days = days.iter().rev().take(DAYS_KEPT as usize);
+        let days = request.days.iter().rev().take(DAYS_KEPT as usize);
         let days = days.map(|&v1::DayViews { day, views, watched_ms, served_bytes }| {
-            let served_bytes = if has_served_bytes { served_bytes } else { 0 };
             (Day(day), DailyViews { views, watched_ms, served_bytes })
         });
 
-        let has_offsets = state.view().upgrade()?.supports(Feature::RestoredOffsets);
         let restored = RestoredVideo {
             video: video.id,
             created_ms: request.created_at_ms,
@@ -281,7 +262,7 @@ impl BackupService {
             owner,
             viewers,
             days: days.collect(),
-            media: request.media.map(|saved| restored_media(saved, has_offsets)),
+            media: request.media.map(restored_media),
         };
         call.audit(format!("{} {}", video.id, request.owner));
         self.meta.change(&call.repeatable(), RestoreCommand::Video(restored), false).await?;
@@ -291,14 +272,13 @@ impl BackupService {
     }
 }
 
-fn restored_media(saved: v1::SavedMedia, has_offsets: bool) -> Box<RestoredMedia> {
+fn restored_media(saved: v1::SavedMedia) -> Box<RestoredMedia> {
     Box::new(RestoredMedia {
         chapters: saved.chapters.iter().map(Into::into).collect(),
         recorded_ms: Some(saved.recorded_at_ms).filter(|ms| *ms > 0),
-        recorded_offset_minutes: match saved.recorded_offset_minutes {
-            Some(minutes) if has_offsets => minutes.try_into().ok(),
-            _ => None,
-        },
+        recorded_offset_minutes: saved
+            .recorded_offset_minutes
+            .and_then(|minutes| minutes.try_into().ok()),
         audio: saved.audio.into_iter().map(Into::into).collect(),
     })
 }

@@ -8,7 +8,6 @@ use std::{fs, path::Path, sync::Arc};
 use tokio::time::sleep;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::NodeId,
     state::NodeState,
     token::{Secret, Token},
@@ -75,7 +74,6 @@ impl BackupScheduler {
         request: v1::SetBackupScheduleRequest,
     ) -> Result<v1::BackupSchedule, Failure> {
         let v1::SetBackupScheduleRequest { bucket, minute_of_day, dry_run, node, is_new } = request;
-        self.meta.read().await?.view().upgrade()?.require(Feature::Tiers)?;
         if minute_of_day >= MINUTES_PER_DAY {
             return Err(Failure::new(
                 ErrorCode::Invalid,
@@ -132,7 +130,6 @@ impl BackupScheduler {
 
     /// Checks the folder of a schedule. Whether its disk is mounted is for each run to find out.
     fn check_folder(&self, node: u64, path: String) -> Result<NodeFolder, Failure> {
-        self.meta.local().view().upgrade()?.require(Feature::Recovery)?;
         if !Path::new(&path).is_absolute() || path.contains(char::is_control) {
             return Err(Failure::new(ErrorCode::Invalid, "the folder must be an absolute path")
                 .hint("use the path on that node, such as /media/usb/films"));

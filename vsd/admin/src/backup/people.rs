@@ -9,7 +9,6 @@ use argon2::password_hash::phc::PasswordHash;
 use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::{AccountId, GroupId, PrincipalId},
 };
 use vs_library::folder::FolderPath;
@@ -181,16 +180,13 @@ pub(super) fn restore(
         }
     }
 
-    // Without its groups, what names them stays closed.
-    if view.upgrade()?.supports(Feature::Groups) {
-        let mut groups = Vec::new();
-        if may_be_lost {
-            groups = narrow_groups(request, &present, &ids, &edited, answer);
-        }
-        let known_until_ms = if may_be_lost { 0 } else { known_until_ms };
-        groups.extend(restore_groups(&request.groups, known_until_ms, &mut ids, answer)?);
-        commands.extend(groups.into_iter().map(Command::from));
+    let mut groups = Vec::new();
+    if may_be_lost {
+        groups = narrow_groups(request, &present, &ids, &edited, answer);
     }
+    let known_until_ms = if may_be_lost { 0 } else { known_until_ms };
+    groups.extend(restore_groups(&request.groups, known_until_ms, &mut ids, answer)?);
+    commands.extend(groups.into_iter().map(Command::from));
     Ok((commands, ids))
 }
 

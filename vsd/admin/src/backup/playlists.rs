@@ -6,7 +6,6 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::{PlaylistId, VideoId},
     limit::PLAYLIST_VIDEOS_MAX,
 };
@@ -86,7 +85,6 @@ pub(crate) async fn restore(
 ) -> Result<v1::RestorePlaylistResponse, Failure> {
     let state = meta.read().await?;
     let view = state.view();
-    view.upgrade()?.require(Feature::Playlists)?;
 
     let saved = request.playlist.unwrap_or_default();
     let videos = saved
@@ -136,7 +134,7 @@ fn record_of(view: &View<'_>, saved: v1::SavedPlaylist) -> Result<PlaylistRecord
                 source: saved.source,
                 created_ms: 0,
                 changed_ms: 0,
-                album: albums::restore(view, &saved.more_json, &ids)?,
+                album: albums::restore(&saved.more_json, &ids)?,
             }
         }
     };
@@ -154,7 +152,6 @@ pub(crate) async fn restore_sources(
     request: v1::RestoreSourcesRequest,
 ) -> Result<v1::RestoreSourcesResponse, Failure> {
     let state = meta.read().await?;
-    state.view().upgrade()?.require(Feature::Playlists)?;
     let ids = IdsByName::of(&state.view())?;
 
     let source_of = |saved: v1::VideoSource| PurgedSource {

@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::Hash,
     limit::PAGE_ITEMS_MAX,
 };
@@ -134,7 +133,6 @@ pub(crate) async fn restore(
 ) -> Result<v1::RestoreRowsResponse, Failure> {
     let state = meta.read().await?;
     let view = state.view();
-    view.upgrade()?.require(Feature::Phones)?;
     let known: Vec<SavedRow> =
         request.rows_json.iter().flat_map(|json| serde_json::from_str(json)).collect();
     let unknown = (request.rows_json.len() - known.len()) as u64;

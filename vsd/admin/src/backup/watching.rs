@@ -1,9 +1,6 @@
 //! Positions and preferences in a backup. Accounts are named, since they get new ids in a new library.
 
-use vs_core::{
-    error::{ErrorCode, Failure},
-    feature::Feature,
-};
+use vs_core::error::{ErrorCode, Failure};
 use vs_library::{marks::Skips, watching::Languages};
 use vs_wire::v1;
 use vsd_base::{
@@ -71,10 +68,7 @@ pub(crate) async fn restore(
     }
 
     let skips = Skips::from(saved.skips.unwrap_or_default());
-    if !skips.is_empty()
-        && state.view().upgrade()?.supports(Feature::Playlists)
-        && state.view().skips(viewer)?.is_empty()
-    {
+    if !skips.is_empty() && state.view().skips(viewer)?.is_empty() {
         meta.change_as_node(LibraryCommand::SkipsSet { viewer, skips }).await?;
     }
     Ok(v1::RestoreWatchingResponse {})

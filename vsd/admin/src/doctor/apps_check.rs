@@ -1,6 +1,5 @@
 //! The check of the port for Jellyfin's apps, which also tells what to type into one.
 
-use vs_core::feature::Feature;
 use vsd_base::{call::Call, config::Config, web_address::WebAddress};
 
 use super::check::Check;
@@ -15,16 +14,6 @@ pub(super) fn run(config: &Config, node: &Node, call: &Call) -> Option<Check> {
 
     if node.meta.tls().authority().is_none() {
         return warning("Jellyfin apps require a library with accounts", "vsctl cluster secure");
-    }
-    if node
-        .meta
-        .local()
-        .view()
-        .upgrade()
-        .is_ok_and(|upgrade| upgrade.require(Feature::Apps).is_err())
-    {
-        let detail = "Jellyfin apps cannot log in until the upgrade is finished";
-        return warning(detail, "run `vsctl cluster upgrade finish` (this cannot be undone)");
     }
     if port.ip().is_loopback() && config.gateway.jellyfin_url.is_empty() {
         let remedy =

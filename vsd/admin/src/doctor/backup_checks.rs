@@ -3,7 +3,6 @@
 
 use vs_client::s3::versions::{EXPIRE_VERSIONS, KEEPS_VERSIONS};
 use vs_core::{
-    feature::Feature,
     text::{counted, shell_quote},
     unit::DAY_MS,
 };
@@ -19,16 +18,11 @@ const ALL_READ_AGE_MAX_MS: u64 = 90 * DAY_MS;
 
 /// The checks of backups, and of the snapshots in tiers. `backups` has the one that was noted last
 /// at its end.
-pub(crate) fn run(
-    tiers: &[v1::Tier],
-    backups: &[KnownBackup],
-    cluster_version: u32,
-    now_ms: u64,
-) -> Vec<Check> {
+pub(crate) fn run(tiers: &[v1::Tier], backups: &[KnownBackup], now_ms: u64) -> Vec<Check> {
     let in_use = in_use(backups, now_ms);
     let checks = [
         backup_files(&in_use, now_ms),
-        tier_snapshots(tiers, cluster_version, now_ms),
+        tier_snapshots(tiers, now_ms),
         bucket_versions(tiers, &in_use),
     ];
     checks.into_iter().flatten().collect()
@@ -62,7 +56,7 @@ fn state_of_files(backup: &KnownBackup, now_ms: u64) -> String {
 
 /// Checks the snapshots in tiers. A video in a tier survives the loss of all nodes only if a
 /// snapshot there knows of it.
-fn tier_snapshots(tiers: &[v1::Tier], cluster_version: u32, now_ms: u64) -> Option<Check> {
+fn tier_snapshots(tiers: &[v1::Tier], now_ms: u64) -> Option<Check> {
     let mut details = Vec::new();
     let mut remedy = None;
     for tier in tiers {
@@ -79,9 +73,7 @@ fn tier_snapshots(tiers: &[v1::Tier], cluster_version: u32, now_ms: u64) -> Opti
             continue;
         }
 
-        let (why, command) = if !Feature::Recovery.is_in(cluster_version) {
-            ("the upgrade is not finished", "vsctl cluster upgrade status".to_owned())
-        } else if !tier.is_claimed {
+        let (why, command) = if !tier.is_claimed {
             ("it is not claimed", format!("vsctl tier claim {name}"))
         } else if key_id.is_empty() {
             ("it has no snapshot key", format!("vsctl tier snapshot {name}"))
@@ -128,9 +120,7 @@ mod tests {
     }
 
     fn remedies(backups: &[KnownBackup]) -> Vec<String> {
-        let checks = run(&[], backups, Feature::Recovery.version(), NOW_MS)
-            .into_iter()
-            .map(Check::into_wire);
+        let checks = run(&[], backups, NOW_MS).into_iter().map(Check::into_wire);
         checks.map(|check| check.remedy).collect()
     }
 

@@ -88,7 +88,7 @@ pub(crate) async fn run(health: &Health, node: &Node, call: &Call, fix: bool) ->
         .chain([snapshot(health), sink_check::run(&health.sinks.items, wall_ms())])
         .chain(tiers(health))
         .chain(nightly_backup(health))
-        .chain(backup_checks::run(&health.status.tiers, &health.backups, health.version, wall_ms()))
+        .chain(backup_checks::run(&health.status.tiers, &health.backups, wall_ms()))
         .collect()
 }
 

@@ -24,7 +24,6 @@ fn state_of(index: &v1::SearchIndex) -> Check {
     match index.state() {
         IndexState::Off => check("disabled on this node"),
         IndexState::Building => check("being built").unknown_if(true, "being built"),
-        IndexState::AwaitsUpgrade => check("will be built once the upgrade is finished"),
         IndexState::Failing => check(&index.error).warn_if(
             true,
             "title search still works; check the disk, or search.url, its account and its ca_file",

@@ -9,7 +9,6 @@ use futures::future::join_all;
 use vs_core::version::COMMAND_VERSION;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::NodeId,
     state::NodeState,
 };
@@ -69,10 +68,6 @@ impl AdminService {
     /// Compares the replicas for the status and the alarms. Returns the nodes that have answered.
     async fn record_verdicts(&self) -> Result<BTreeSet<NodeId>, Failure> {
         let mut compared = BTreeSet::new();
-        if !self.meta.local().view().upgrade()?.supports(Feature::ComparableReplicas) {
-            return Ok(compared);
-        }
-
         let mut verdicts = self.meta.replica_verdicts();
         for replica in self.compare_replicas().await?.items {
             let node = NodeId(replica.node);

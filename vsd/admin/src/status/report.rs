@@ -3,7 +3,7 @@
 use std::{cmp::Reverse, collections::BTreeMap, time::Duration};
 
 use futures::future::try_join;
-use vs_core::{error::Failure, feature::Feature, limit::PAGE_ITEMS_MAX, state::NodeState};
+use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX, state::NodeState};
 use vs_wire::v1::{self, ShrinkState, VideoStatus};
 use vsd_base::{boxed, rpc::to_wall_ms, system::wall_ms};
 use vsd_cluster::tier;
@@ -295,9 +295,6 @@ fn is_unsettled(view: &View<'_>, nodes: &[v1::NodeInfo]) -> Result<bool, TableEr
 
 /// Whether stored originals are being derived, or what that waits for.
 fn shrink_state(view: &View<'_>) -> Result<ShrinkState, TableError> {
-    if !view.upgrade()?.supports(Feature::DerivedOriginals) {
-        return Ok(ShrinkState::AwaitsUpgrade);
-    }
     if !is_deriving_on(view)? {
         return Ok(ShrinkState::Off);
     }

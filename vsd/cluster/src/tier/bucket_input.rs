@@ -13,7 +13,6 @@ use vs_core::{
     bucket::{BucketSpec, DEFAULT_REGION},
     cipher::StorageKey,
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::Hash,
 };
 use vs_wire::v1;
@@ -41,7 +40,6 @@ impl TierService {
         settings: v1::BucketSettings,
     ) -> Result<BucketInput, Failure> {
         let state = self.meta.read().await?;
-        state.view().upgrade()?.require(Feature::Tiers)?;
         let nodes = self.meta.node_infos(&state.view())?;
         if nodes.iter().any(v1::NodeInfo::encrypts_at_rest)
             && settings.key.is_empty()

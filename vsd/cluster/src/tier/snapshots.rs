@@ -13,7 +13,6 @@ use vs_core::{
     bucket::Store,
     cipher::StorageKey,
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::Hash,
     unit::millis,
 };
@@ -47,7 +46,6 @@ impl TierService {
         v1::SnapshotTierRequest { name, key, dry_run }: v1::SnapshotTierRequest,
     ) -> Result<v1::Tier, Failure> {
         let tier = self.find(&name).await?;
-        self.meta.local().view().upgrade()?.require(Feature::Recovery)?;
         check_request(&tier, !key.is_empty())?;
         if dry_run {
             return self.describe(call, &name).await;
@@ -105,10 +103,6 @@ impl TierService {
     }
 
     async fn is_due(&self, tier: &TierRecord) -> Result<bool, Failure> {
-        if !self.meta.local().view().upgrade()?.supports(Feature::Recovery) {
-            return Ok(false);
-        }
-
         let interval_ms = millis(self.meta.timing().tier_snapshot);
         let last = tier.snapshots.last.filter(|last| Some(last.claim) == tier.claim);
         let age_ms = last.map_or(u64::MAX, |last| wall_ms().abs_diff(last.taken_ms));

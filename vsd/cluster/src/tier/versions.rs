@@ -7,7 +7,7 @@ use tokio::{
     time::{Instant, sleep},
 };
 use vs_client::s3::bucket::Bucket;
-use vs_core::{error::Failure, feature::Feature, tier::MARKER_KEY};
+use vs_core::{error::Failure, tier::MARKER_KEY};
 use vsd_base::boxed;
 use vsd_core_state::meta::{TierCommand, table::tiers::TierRecord};
 
@@ -51,8 +51,7 @@ impl TierService {
         let bucket = block_in_place(|| Bucket::new(&tier.access.spec, credentials))?;
         let keeps_versions = bucket.keeps_versions(MARKER_KEY).await?;
 
-        let can_record = self.meta.local().view().upgrade()?.supports(Feature::Recovery);
-        if keeps_versions != tier.keeps_versions && can_record {
+        if keeps_versions != tier.keeps_versions {
             let found = TierCommand::KeepsVersions { tier: tier.id, keeps_versions };
             self.meta.change_as_node(found).await?;
         }

@@ -1,10 +1,7 @@
 //! Adds a notifier. It is listed, tested and removed as other sinks are.
 
 use vs_client::outbound::tls::check_authorities;
-use vs_core::{
-    error::{ErrorCode, Failure},
-    feature::Feature,
-};
+use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call, rpc::previous_response};
 use vsd_core_state::meta::{
@@ -33,7 +30,6 @@ impl EventService {
             dry_run,
         } = settings;
         let state = self.meta.read().await?;
-        state.view().upgrade()?.require(Feature::Notifiers)?;
         check_authorities(&authorities_pem)?;
         secret.as_deref().map(check_secret_length).transpose()?;
 

@@ -10,7 +10,6 @@ use vs_client::{
 use vs_core::{
     error::{ErrorCode, Failure},
     event_type::{EventType, TypeFilter},
-    feature::Feature,
     id::NodeId,
 };
 use vs_wire::v1::{self, SinkAction};
@@ -48,8 +47,6 @@ impl EventService {
         call: &Call,
         settings: v1::SinkSettings,
     ) -> Result<v1::Sink, Failure> {
-        self.meta.read().await?.view().upgrade()?.require(Feature::Events)?;
-
         let empty = SinkSpec { name: settings.name.clone(), ..SinkSpec::default() };
         let spec = self.with_settings(empty, &settings).await?;
         let planned =

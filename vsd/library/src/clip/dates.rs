@@ -7,7 +7,6 @@ use std::collections::BTreeSet;
 use jiff::{Span, Timestamp, tz::TimeZone};
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     limit::PAGE_ITEMS_MAX,
     text::counted,
 };
@@ -45,7 +44,6 @@ impl Clipper {
     ) -> Result<v1::ChangedDates, Failure> {
         let meta = self.uploader.meta();
         let state = meta.read().await?;
-        state.view().upgrade()?.require(Feature::RecordedDates)?;
         let change = request.change.ok_or_else(|| invalid("no change specified"))?;
         let videos = find_videos(&state.view(), &call.caller, &request.videos, &change)?;
 

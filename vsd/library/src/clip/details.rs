@@ -3,7 +3,6 @@
 use tokio::task::block_in_place;
 use vs_core::{
     error::Failure,
-    feature::Feature,
     limit::TITLE_CHARS_MAX,
     manifest::{Track, TrackKind},
     media::rendition::Rendition,
@@ -13,7 +12,6 @@ use vs_library::{
     about::About,
     age::lowest_age,
     artwork::Artwork,
-    dates::date::{Clock, Precision, RecordedDate},
     field::Field,
     file_names::portable_name,
     folder::FOLDER_TAG,
@@ -30,7 +28,7 @@ use vsd_core_state::{
 };
 
 use super::service::{ClipSource, Clipper};
-use crate::videos::{describe::viewer_names, redundancy::format_redundancy, service::Library};
+use crate::videos::{describe::viewer_names, redundancy::format_redundancy};
 
 /// All of the upload of a clip but its bytes.
 #[derive(Debug)]
@@ -77,7 +75,7 @@ impl ClipUpload {
 
         let state = clipper.uploader.meta().local();
         let view = state.view();
-        keep_date(&mut facts, &clipper.library, &view, video, asset)?;
+        keep_date(&mut facts, video, asset);
         let viewers = viewers_of(&view, video, asked.replace)?;
         let request = v1::BeginRequest {
             upload: asked.upload.clone(),
@@ -171,25 +169,7 @@ fn redundancy_of(view: &View<'_>, asset: &AssetRecord) -> Result<String, Failure
 }
 
 /// Puts the date that a video has now into the facts for another file.
-pub(super) fn keep_date(
-    facts: &mut VideoFacts,
-    library: &Library,
-    view: &View<'_>,
-    video: &VideoRecord,
-    asset: &AssetRecord,
-) -> Result<(), Failure> {
+pub(super) fn keep_date(facts: &mut VideoFacts, video: &VideoRecord, asset: &AssetRecord) {
     facts.absent.extend(video.facts.absent.get(&Field::RecordedAt));
-    if view.upgrade()?.supports(Feature::RecordedDates) {
-        facts.date = recorded_date(video, asset);
-        return Ok(());
-    }
-
-    // The unsigned form has no offset, so a time is moved to show the same day and hour in the library's zone.
-    facts.recorded_ms = library.date_of(video, asset).and_then(|date| {
-        let here =
-            RecordedDate::time(date.local_ms, Clock::Local, date.source).in_zone(&library.zone);
-        let ms = if date.precision == Precision::Time { here.utc_ms() } else { date.local_ms };
-        ms.try_into().ok()
-    });
-    Ok(())
+    facts.date = recorded_date(video, asset);
 }

@@ -6,7 +6,6 @@ use tokio::task::block_in_place;
 use vs_client::span::Span;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::VideoId,
     media::kept_range::KeptRange,
 };
@@ -84,7 +83,6 @@ impl Clipper {
         request: &v1::MakeClipRequest,
     ) -> Result<ClipSource, Failure> {
         let state = self.uploader.meta().read().await?;
-        state.view().upgrade()?.require(Feature::Channels)?;
         let video = find_own_video(&state.view(), caller, &request.video)?;
         if video.trashed.is_some() {
             return Err(Rejection::from(Reason::VideoTrashed).into());

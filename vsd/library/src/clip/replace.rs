@@ -5,7 +5,6 @@ use std::sync::atomic::Ordering::Relaxed;
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::VideoId,
     limit::TITLE_CHARS_MAX,
     manifest::{Track, TrackKind},
@@ -101,13 +100,11 @@ impl Clipper {
         let Some((owner, sha256)) = view.owner(&video.access)?.zip(asset.sha256) else {
             return Ok(());
         };
-        if view.upgrade()?.supports(Feature::ListingRules) {
-            let receipts = vec![Receipt {
-                owner: ViewerId::of(&owner),
-                item: Received::File { sha256, video: video.id },
-            }];
-            self.uploader.meta().change_as_node(LibraryCommand::ReceiptsAdd { receipts }).await?;
-        }
+        let receipts = vec![Receipt {
+            owner: ViewerId::of(&owner),
+            item: Received::File { sha256, video: video.id },
+        }];
+        self.uploader.meta().change_as_node(LibraryCommand::ReceiptsAdd { receipts }).await?;
         Ok(())
     }
 
@@ -120,7 +117,6 @@ impl Clipper {
     ) -> Result<v1::Replacement, Failure> {
         let state = self.uploader.meta().read().await?;
         let view = state.view();
-        view.upgrade()?.require(Feature::Channels)?;
         let video = find_own_video(&view, &call.caller, &request.video)?;
         if let Some(answered) = previous_response(&view, call)? {
             answered.into_result()?;
@@ -166,7 +162,7 @@ impl Clipper {
                 .map(|marks| kept_marks(kept.unwrap_or(whole), marks)),
             ..video.facts.clone()
         };
-        keep_date(&mut facts, &self.library, view, video, &asset)?;
+        keep_date(&mut facts, video, &asset);
 
         let stem = match video.file_names().next() {
             Some(stem) => stem.to_owned(),

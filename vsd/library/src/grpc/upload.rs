@@ -3,7 +3,6 @@
 use futures::{StreamExt, future::ready, stream::BoxStream};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming, service::Routes};
-use vs_core::feature::Feature;
 use vs_wire::{
     MESSAGE_BYTES_MAX,
     v1::{
@@ -29,10 +28,7 @@ impl Upload for Uploader {
         let (call, request) = split(request)?;
         let session = self.begin_upload(&call, request).await;
 
-        // Any node may get the next file.
-        let upgrade = self.meta().local().view().upgrade();
-        let knows_in_advance = upgrade.is_ok_and(|it| it.supports(Feature::UploadsInAdvance));
-        reply(session.map(|session| v1::BeginResponse { session: Some(session), knows_in_advance }))
+        reply(session.map(|session| v1::BeginResponse { session: Some(session) }))
     }
 
     async fn append(

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     text::fold,
 };
 use vs_library::{
@@ -205,7 +204,6 @@ impl Inbox {
     /// Refuses a path that could not be listed, before any byte is taken.
     pub(super) fn check_new(&self, path: &FolderPath) -> Result<(), Failure> {
         let state = self.uploader.meta().local();
-        state.view().upgrade()?.require(Feature::Phones)?;
 
         let is_too_long = path.as_str().chars().count() > SENT_PATH_CHARS_MAX
             || path.name().chars().count() > FILE_NAME_CHARS_MAX;

@@ -10,7 +10,6 @@ use futures::{
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::{Hash, Hasher},
     id::{UploadId, VideoId},
 };
@@ -159,11 +158,7 @@ impl Inbox {
 
         let sent_ms = wall_ms();
         let file = SentFile::empty(modified_ms.unwrap_or(sent_ms), sent_ms);
-        let can_be_listed =
-            self.uploader.meta().local().view().upgrade()?.supports(Feature::EmptyFiles);
-        if can_be_listed {
-            self.commit(SentChange::Put { path, file: Some(file) }).await?;
-        }
+        self.commit(SentChange::Put { path, file: Some(file) }).await?;
         Ok(file)
     }
 

@@ -1,6 +1,6 @@
 //! Stores what went wrong with a phone's last file, since nobody watches a phone send.
 
-use vs_core::{error::Failure, feature::Feature};
+use vs_core::error::Failure;
 use vs_library::folder::FolderPath;
 use vsd_base::system::wall_ms;
 use vsd_core_state::meta::{
@@ -32,9 +32,7 @@ impl Inbox {
 
     async fn store_report(&self, kind: ReportKind, report: FileReport) -> Result<(), Failure> {
         let meta = self.uploader.meta();
-        if !self.sender.is_phone()
-            || !meta.local().view().upgrade()?.supports(Feature::PrivatePhones)
-        {
+        if !self.sender.is_phone() {
             return Ok(());
         }
 

@@ -2,13 +2,12 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::{UploadId, VideoId},
     layout::Scheme,
     limit::{PAGE_ITEMS_MAX, TITLE_CHARS_MAX},
     media::rendition::Rendition,
 };
-use vs_library::{dates::clues::DateClues, naming::VideoFacts};
+use vs_library::dates::clues::DateClues;
 use vs_wire::v1;
 use vsd_base::rpc::find_account;
 use vsd_cluster::host::buckets::find_tier;
@@ -37,22 +36,14 @@ const FILE_NAME_CHARS_MAX: usize = 255;
 /// An upload in advance needs room for so many files of its length.
 const ADVANCE_ROOM_FACTOR: u64 = 4;
 
-fn on_duplicate_of(view: &View<'_>, request: &v1::BeginRequest) -> Result<OnDuplicate, Failure> {
-    // Until an upgrade is finished, the trash is left alone only together with all else, and so not for a private upload.
-    let needs_leave = request.leave_trashed
-        && !request.private
-        && view.upgrade()?.supports(Feature::Library)
-        && !view.upgrade()?.supports(Feature::ListingRules);
-
-    Ok(match request.on_duplicate() {
-        v1::OnDuplicate::Skip | v1::OnDuplicate::Show if needs_leave => OnDuplicate::Leave,
+fn on_duplicate_of(request: &v1::BeginRequest) -> OnDuplicate {
+    match request.on_duplicate() {
         v1::OnDuplicate::Skip => OnDuplicate::Skip,
         v1::OnDuplicate::New => OnDuplicate::New,
         v1::OnDuplicate::Error => OnDuplicate::Error,
         v1::OnDuplicate::Leave => OnDuplicate::Leave,
-        v1::OnDuplicate::Show if view.upgrade()?.supports(Feature::Groups) => OnDuplicate::Show,
-        v1::OnDuplicate::Show => OnDuplicate::Skip,
-    })
+        v1::OnDuplicate::Show => OnDuplicate::Show,
+    }
 }
 
 /// Parses a client's request into the command that begins the upload.
@@ -63,17 +54,15 @@ pub(super) fn begin_command(
     access: VideoAccess,
 ) -> Result<UploadBegin, Failure> {
     let state = uploader.meta().local();
-    let upgrade = state.view().upgrade()?;
-    let keeps_tus_metadata = upgrade.supports(Feature::UploadChanges);
     let described = amendment_of(&state.view(), &request)?;
     let (exported_id, exported) = exported_video(&state.view(), caller, &request)?.unzip();
-    let listing = rules_for(&state.view(), caller, &request, exported_id)?;
+    let listing = rules_for(caller, &request, exported_id);
 
     let video = match request.video.as_str() {
         "" => VideoId::from_random(rand::random()),
         id => id.parse().map_err(|_| invalid(format!("invalid video id `{id}`")))?,
     };
-    let on_duplicate = on_duplicate_of(&state.view(), &request)?;
+    let on_duplicate = on_duplicate_of(&request);
     let offered_sha256 =
         (!request.sha256.is_empty()).then(|| vs_wire::hash_from_wire(&request.sha256)).transpose();
 
@@ -85,42 +74,18 @@ pub(super) fn begin_command(
     let earlier_options = repaired.as_ref().or(exported.as_ref()).map(|asset| &asset.options);
     let renditions = earlier_options.map_or(described.renditions, |old| old.renditions.clone());
 
-    let keeps_facts = upgrade.supports(Feature::Library);
-    let mut facts = if keeps_facts {
-        facts_of(request.facts, &request.more_facts_json)?
-    } else {
-        VideoFacts::default()
-    };
+    let mut facts = facts_of(request.facts, &request.more_facts_json)?;
     facts.check()?;
-    if !upgrade.supports(Feature::Kinds) {
-        facts = facts.before_kinds();
-    }
-    if !upgrade.supports(Feature::Channels) {
-        facts.replaced_ms = None;
-    }
-    if !upgrade.supports(Feature::Playlists) {
-        facts.marks = None;
-    }
-    if !upgrade.supports(Feature::AbsentFacts) {
-        facts.absent.clear();
-    }
-    if !upgrade.supports(Feature::UnratedFolders) {
-        facts.cut_from = None;
-    }
 
     // A restored video keeps the date that it has shown.
-    if !upgrade.supports(Feature::RecordedDates) {
-        facts = facts.before_dates();
-    } else if request.video.is_empty() {
+    if request.video.is_empty() {
         facts.date_clues.get_or_insert_with(|| {
             DateClues::of_path(&folder_in(&described.tags), &base_name(&request.file_name))
         });
     }
 
     Ok(UploadBegin {
-        keeps_unplayable: request.keep_unplayable
-            && !request.drop_original
-            && upgrade.supports(Feature::UnplayableFiles),
+        keeps_unplayable: request.keep_unplayable && !request.drop_original,
         listing,
         upload: described.upload,
         video,
@@ -140,7 +105,7 @@ pub(super) fn begin_command(
         facts,
         file_modified_ms: Some(request.file_modified_ms).filter(|ms| *ms > 0),
         offered_sha256: offered_sha256.map_err(|error| invalid(error.to_string()))?,
-        tus_metadata: if keeps_tus_metadata { request.tus_metadata } else { String::new() },
+        tus_metadata: request.tus_metadata,
         repairs: repaired.map(|old| old.id),
     })
 }
@@ -176,7 +141,6 @@ fn repaired_asset(view: &View<'_>, video: &str) -> Result<Option<AssetRecord>, F
     if video.is_empty() {
         return Ok(None);
     }
-    view.upgrade()?.require(Feature::Recovery)?;
 
     let id = video.parse().map_err(|_| invalid(format!("invalid video id `{video}`")))?;
     let asset = view.video(id)?.map(|video| view.asset(video.asset)).transpose()?.flatten();
@@ -202,9 +166,8 @@ pub(super) fn amendment_of(
     let mut tags = request.tags.iter().map(|tag| (tag.key.clone(), tag.value.clone())).collect();
     view.folder_rules()?.respell_tag(&mut tags);
 
-    let on_duplicate = on_duplicate_of(view, request)?;
     Ok(UploadAmendment {
-        on_duplicate: view.upgrade()?.supports(Feature::Groups).then_some(on_duplicate),
+        on_duplicate: Some(on_duplicate_of(request)),
         upload: upload_id(&request.upload)?,
         title,
         description: request.description.clone(),

@@ -5,7 +5,6 @@ use std::sync::atomic::Ordering::Relaxed;
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::Hash,
     sync::lock,
 };
@@ -80,10 +79,7 @@ impl Uploader {
         listing::confine(self.meta(), &record, sha256).await?;
 
         // The sidecars are in the spool before the commit, since any later attempt needs them.
-        let mut sidecars: Vec<_> = request.sidecars.into_iter().map(sidecar_from_wire).collect();
-        if !self.meta().local().view().upgrade()?.supports(Feature::Kinds) {
-            sidecars.retain(|sidecar| sidecar.artwork.is_none());
-        }
+        let sidecars: Vec<_> = request.sidecars.into_iter().map(sidecar_from_wire).collect();
         sidecar_tracks(&sidecars, 0)?;
         let spool = self.spool().clone();
         if let Err(failure) = blocking(move || spool.write_sidecars(upload, &sidecars)).await {

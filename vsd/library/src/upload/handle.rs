@@ -12,7 +12,6 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::{UploadId, VideoId},
     limit::APPEND_BYTES_MAX,
     limit::PAGE_ITEMS_MAX,
@@ -196,14 +195,12 @@ impl UploadHandle<'_> {
         let amendment = amendment_of(&self.uploader.meta().local().view(), &request)?;
         let exported = exported_video(&self.uploader.meta().local().view(), caller, &request)?;
         let exported = exported.map(|(video, _)| video);
-        let rules = rules_for(&self.uploader.meta().local().view(), caller, &request, exported)?;
+        let rules = rules_for(caller, &request, exported);
 
-        if self.uploader.meta().local().view().upgrade()?.supports(Feature::ListingRules) {
-            self.uploader
-                .meta()
-                .change_as_node(LibraryCommand::ListingRulesSet { upload: self.id, rules })
-                .await?;
-        }
+        self.uploader
+            .meta()
+            .change_as_node(LibraryCommand::ListingRulesSet { upload: self.id, rules })
+            .await?;
 
         let amend = Command::UploadAmend(Box::new(amendment));
         self.uploader.meta().change(&self.call.repeatable(), amend, false).await.map(drop)

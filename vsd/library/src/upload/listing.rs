@@ -6,7 +6,6 @@
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::Hash,
     id::{UploadId, VideoId},
 };
@@ -30,27 +29,21 @@ use crate::{copies::may_have_copies, seen_by::seen_by};
 
 /// Returns the rules of a new upload, without a confinement. `exported` is the result of [`exported_video`].
 pub(super) fn rules_for(
-    view: &View<'_>,
     caller: &Caller,
     request: &v1::BeginRequest,
     exported: Option<VideoId>,
-) -> Result<ListingRules, Failure> {
-    let upgrade = view.upgrade()?;
-    if !upgrade.supports(Feature::ListingRules) {
-        return Ok(ListingRules::default());
-    }
-
+) -> ListingRules {
     // A node that forwards a request has all scopes, but its caller may not.
     let highest_scope = [Scope::Operate, Scope::Edit]
         .into_iter()
         .find(|scope| caller.holder().is_some() && caller.has(*scope));
-    Ok(ListingRules {
+    ListingRules {
         leaves_trashed: request.leave_trashed,
         role: highest_scope.map(Scope::lowest_role),
         is_restore: !request.video.is_empty(),
         confinement: None,
-        same_as: if upgrade.supports(Feature::ExportedIds) { exported } else { None },
-    })
+        same_as: exported,
+    }
 }
 
 /// Returns the video that the request says its file was exported from, with its asset, if that has
@@ -118,10 +111,10 @@ pub(super) async fn confine_again(meta: &Meta, id: UploadId) -> Result<(), Failu
     Ok(())
 }
 
-/// Returns `None` for an upload that has viewers of its own, and for a library that confines no uploads.
+/// Returns `None` for an upload that has viewers of its own.
 fn uploader_to_confine(view: &View<'_>, upload: &UploadRecord) -> Result<Option<Caller>, Failure> {
     let has_own_viewers = upload.access.viewers.is_some() || upload.listing.is_restore;
-    if has_own_viewers || !view.upgrade()?.supports(Feature::ListingRules) {
+    if has_own_viewers {
         return Ok(None);
     }
     Ok(view.owner(&upload.access)?.map(Caller::looking_as))
@@ -167,12 +160,7 @@ async fn confinement_of_file(
     let mut equals = Vec::from_iter(catalog.videos_of_file(sha256).map(|video| video.placed()));
     equals.retain(|video| visibility.sees_placed(*video));
     if equals.iter().any(|video| video.is_trashed) {
-        let can_say_why = view.upgrade()?.supports(Feature::TrashedFiles);
-        return Ok(Some(if can_say_why {
-            Confinement::Trashed
-        } else {
-            Confinement::AsFilm(Principals::new())
-        }));
+        return Ok(Some(Confinement::Trashed));
     }
 
     // Whoever uploads their own private video a second time means to.

@@ -7,7 +7,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::{PlaylistId, VideoId},
     limit::PAGE_ITEMS_MAX,
     natural::NaturalKey,
@@ -40,7 +39,6 @@ impl Library {
         request: v1::KeepAlbumsRequest,
     ) -> Result<v1::KeptAlbums, Failure> {
         let state = self.meta.read().await?;
-        state.view().upgrade()?.require(Feature::Albums)?;
         if request.folders.iter().map(|folder| folder.videos.len()).sum::<usize>()
             > UPLOADED_VIDEOS_MAX
         {

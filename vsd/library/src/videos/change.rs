@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::VideoId,
     unit::format_position,
 };
@@ -105,11 +104,7 @@ impl Edit {
     }
 
     /// Checks the patch, and puts its values into the facts. Returns the stored facts that it removes.
-    fn merge_patch(
-        &mut self,
-        view: &View<'_>,
-        record: &VideoRecord,
-    ) -> Result<BTreeSet<Field>, Failure> {
+    fn merge_patch(&mut self, record: &VideoRecord) -> Result<BTreeSet<Field>, Failure> {
         self.patch.validate()?;
 
         // The details that are kept come from this revision, and must not replace those of a later one.
@@ -140,9 +135,6 @@ impl Edit {
             cleared.insert(Field::Kind);
         }
 
-        if !cleared.is_empty() {
-            view.upgrade()?.require(Feature::ClearedFacts)?;
-        }
         Ok(cleared)
     }
 
@@ -152,16 +144,9 @@ impl Edit {
         record: &VideoRecord,
         basis: Option<EditBasis>,
     ) -> Result<Command, Failure> {
-        let cleared = self.merge_patch(view, record)?;
+        let cleared = self.merge_patch(record)?;
         self.facts.check()?;
-        if !self.facts.absent.is_empty() {
-            view.upgrade()?.require(Feature::AbsentFacts)?;
-        }
-        if !view.upgrade()?.supports(Feature::UnratedFolders) {
-            self.facts.cut_from = None;
-        }
         if let Some(marks) = &mut self.facts.marks {
-            view.upgrade()?.require(Feature::Playlists)?;
             fit_marks(marks, asset_of(view, record)?.duration_ms())?;
         }
         // Only other content changes this.
@@ -182,7 +167,6 @@ impl Edit {
         // renamed file is meant to be.
         if let Some(title) = &self.title
             && self.facts.renamed_to.is_none()
-            && view.upgrade()?.supports(Feature::Library)
         {
             let renamed = VideoRecord { title: title.clone(), ..record.clone() };
             self.facts.is_title_set |= renamed.naming().title != *title;
@@ -192,30 +176,18 @@ impl Edit {
         let expected_revision = Some(self.if_revision).filter(|revision| *revision > 0);
         let Self { title, description, set_tags: tags_set, unset_tags: tags_unset, facts, .. } =
             self;
-        // The older command also works before an upgrade is finished.
-        Ok(if facts.is_empty() && cleared.is_empty() && basis.is_none() {
-            Command::VideoEdit {
-                video,
-                expected_revision,
-                title,
-                description,
-                tags_set,
-                tags_unset,
-            }
-        } else {
-            LibraryCommand::VideoEdit {
-                video,
-                expected_revision,
-                title,
-                description,
-                tags_set,
-                tags_unset,
-                facts: Box::new(facts),
-                basis,
-                cleared,
-            }
-            .into()
-        })
+        Ok(LibraryCommand::VideoEdit {
+            video,
+            expected_revision,
+            title,
+            description,
+            tags_set,
+            tags_unset,
+            facts: Box::new(facts),
+            basis,
+            cleared,
+        }
+        .into())
     }
 }
 
@@ -338,9 +310,6 @@ impl Library {
         }
         let state = self.meta.local();
         let view = state.view();
-        if !view.upgrade().ok()?.supports(Feature::EditBasis) {
-            return None;
-        }
 
         let record = find_own_video(&view, caller, name).ok().filter(|record| record.id == id)?;
         let account = if caller.has(Scope::Operate) { None } else { caller.account() };

@@ -39,9 +39,9 @@ enum Cursor {
 
 impl Cursor {
     /// A list goes on in the order in which it began.
-    fn new(view: &View<'_>, request: &v1::ListVideosRequest) -> Result<Self, Failure> {
+    fn new(request: &v1::ListVideosRequest) -> Result<Self, Failure> {
         let token = &request.page_token;
-        if token.is_empty() && request.newest_first && view.upgrade()?.has_age_index() {
+        if token.is_empty() && request.newest_first {
             return Ok(Self::ByAge(None));
         }
         page_start(token).map(Self::ById).or_else(|_| page_start(token).map(Self::ByAge))
@@ -129,7 +129,7 @@ impl Library {
         let statuses = Statuses(request.statuses().collect());
 
         let (state, age_ms) = self.meta.read_with(request.consistency()).await?;
-        let mut cursor = Cursor::new(&state.view(), &request)?;
+        let mut cursor = Cursor::new(&request)?;
 
         // A limited account may see few of many videos, so it too is served from the catalog.
         let is_limited = caller

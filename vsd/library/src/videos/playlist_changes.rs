@@ -7,7 +7,6 @@ use std::{collections::BTreeSet, sync::atomic::Ordering::Relaxed};
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::{PlaylistId, VideoId},
     limit::PAGE_ITEMS_MAX,
     text::counted,
@@ -52,7 +51,6 @@ impl Library {
         let owner = caller.viewer().ok_or_else(only_for_reading)?;
         let state = self.meta.read().await?;
         let view = state.view();
-        view.upgrade()?.require(Feature::Playlists)?;
 
         // A repeated call arrives at the same id.
         let seed = match call.origin {
@@ -102,7 +100,6 @@ impl Library {
     ) -> Result<v1::ChangePlaylistResponse, Failure> {
         let state = self.meta.read().await?;
         let view = state.view();
-        view.upgrade()?.require(Feature::Playlists)?;
         let found = self.playlist(&call.caller, &request.playlist).await;
         if let Some(answered) = previous_response(&view, call)? {
             answered.into_result()?;
@@ -135,7 +132,6 @@ impl Library {
         };
         let Planned { command, changed } = plan(&view, call, &playlist, change, links > 0)?;
         if let Some(contributors) = contributors.filter(|new| *new != record.album.contributors) {
-            view.upgrade()?.require(Feature::Albums)?;
             // An edit that is refused must not change who may add.
             self.commit_to_playlist(&call.repeatable(), record.id, command.clone(), true).await?;
             self.commit_to_playlist(

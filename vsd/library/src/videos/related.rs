@@ -7,7 +7,6 @@ use std::collections::HashSet;
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::VideoId,
     limit::PAGE_ITEMS_MAX,
 };
@@ -18,7 +17,7 @@ use vsd_core_catalog::videos::related::Relation;
 use vsd_core_state::{
     access::{audience::Audiences, caller::Caller, visibility::Visibility},
     meta::{
-        AccessCommand, Command, LibraryCommand,
+        LibraryCommand,
         command::library::VideoChange,
         table::{Placed, Principals, Response, VideoRecord},
     },
@@ -217,37 +216,16 @@ impl Library {
         Ok(())
     }
 
-    /// Returns the response to the first change. Until an upgrade is finished, they are made one by one.
+    /// Returns the response to the first change.
     pub(super) async fn change_together(
         &self,
         call: &Call,
         changes: Vec<(VideoId, VideoChange)>,
     ) -> Result<Response, Failure> {
-        if changes.len() > 1 && self.meta.local().view().upgrade()?.supports(Feature::RelatedVideos)
-        {
-            return Ok(self
-                .meta
-                .propose_for(call, LibraryCommand::VideosChange { changes }.into())
-                .await?);
+        if changes.is_empty() {
+            return Ok(Response::Done);
         }
-
-        let mut first_response = None;
-        for (video, change) in changes {
-            let command = match change {
-                VideoChange::Trash => Command::VideoTrash { video },
-                VideoChange::Restore => Command::VideoRestore { video },
-                VideoChange::Move(folder) => {
-                    LibraryCommand::VideosMove { videos: vec![video], folder }.into()
-                }
-                VideoChange::Viewers(viewers) => {
-                    AccessCommand::ViewersSet { video, viewers }.into()
-                }
-            };
-            let call = if first_response.is_none() { call } else { &call.repeatable() };
-            first_response
-                .get_or_insert(self.meta.propose_for(call, command).await?.into_result()?);
-        }
-        Ok(first_response.unwrap_or(Response::Done))
+        Ok(self.meta.propose_for(call, LibraryCommand::VideosChange { changes }.into()).await?)
     }
 }
 

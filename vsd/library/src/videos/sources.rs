@@ -1,6 +1,6 @@
 //! Tells an import which downloads the library has, or has had.
 
-use vs_core::{error::Failure, feature::Feature, limit::PAGE_ITEMS_MAX};
+use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
 use vs_library::CHANNEL_ID_TAG;
 use vs_wire::v1;
 use vsd_base::{boxed, rpc::page_start};
@@ -22,7 +22,6 @@ impl Library {
     ) -> Result<v1::ListSourcesResponse, Failure> {
         let state = self.meta.read().await?;
         let view = state.view();
-        view.upgrade()?.require(Feature::Playlists)?;
         let visibility = Visibility::new(&view, caller)?;
         let is_seen = |source: &PurgedSource| visibility.sees_placed(source.as_video());
 

@@ -3,7 +3,6 @@
 use bytes::Bytes;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::Hash,
     manifest::{POSTER_TRACK, Track},
     media::{
@@ -48,10 +47,7 @@ impl Library {
         let asset = ready_asset(&state.view(), &call.caller, &request.video)?;
 
         if let Some(sent) = request.sidecar {
-            let mut sidecar = sidecar_from_wire(sent);
-            if !state.view().upgrade()?.supports(Feature::TrackDetails) {
-                sidecar.details = TrackDetails::default();
-            }
+            let sidecar = sidecar_from_wire(sent);
             let tracks =
                 self.add_sidecar(call, &asset, sidecar, &request.video, request.dry_run).await?;
 
@@ -159,10 +155,8 @@ impl Library {
                 .hint("send the whole file"));
         }
 
-        match asset.track(POSTER_TRACK) {
-            Some(old) if old.sha256 == Hash::of(&picture) => return Ok(()),
-            Some(_) => state.view().upgrade()?.require(Feature::Events)?,
-            None => {}
+        if asset.track(POSTER_TRACK).is_some_and(|old| old.sha256 == Hash::of(&picture)) {
+            return Ok(());
         }
         check_no_worker_writes(&asset)?;
 
@@ -276,9 +270,7 @@ fn check_no_worker_writes(asset: &AssetRecord) -> Result<(), Failure> {
 /// The error for a video of an earlier release that has no index yet.
 pub(crate) fn not_indexed() -> Failure {
     Failure::new(ErrorCode::Conflict, "the video is not indexed yet")
-        .because(
-            "videos from earlier releases are indexed in the background, once all nodes are upgraded",
-        )
+        .because("videos from earlier releases are indexed in the background")
         .hint("check the upgrade with `vsctl status`")
 }
 

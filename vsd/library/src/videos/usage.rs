@@ -13,7 +13,7 @@ use tokio::{
     sync::Notify,
     time::{sleep, timeout},
 };
-use vs_core::{error::Failure, feature::Feature, id::VideoId, limit::PAGE_ITEMS_MAX, sync::lock};
+use vs_core::{error::Failure, id::VideoId, limit::PAGE_ITEMS_MAX, sync::lock};
 use vsd_base::boxed;
 use vsd_core_state::meta::LibraryCommand;
 use vsd_meta::Meta;
@@ -77,26 +77,19 @@ impl Usage {
     }
 
     async fn commit(&self) -> Result<(), Failure> {
-        self.commit_sums(&self.watched_ms, Feature::DailyViews, |watched_ms| {
-            LibraryCommand::WatchTimeAdd { watched_ms }
+        self.commit_sums(&self.watched_ms, |watched_ms| LibraryCommand::WatchTimeAdd {
+            watched_ms,
         })
         .await?;
-        self.commit_sums(&self.served_bytes, Feature::ServedBytes, |bytes| {
-            LibraryCommand::ServedBytesAdd { bytes }
-        })
-        .await
+        self.commit_sums(&self.served_bytes, |bytes| LibraryCommand::ServedBytesAdd { bytes }).await
     }
 
     async fn commit_sums(
         &self,
         sums: &Mutex<BTreeMap<VideoId, u64>>,
-        feature: Feature,
         to_command: fn(BTreeMap<VideoId, u64>) -> LibraryCommand,
     ) -> Result<(), Failure> {
         let sums = Vec::from_iter(std::mem::take(&mut *lock(sums)));
-        if !self.meta.local().view().upgrade()?.supports(feature) {
-            return Ok(());
-        }
 
         for batch in sums.chunks(PAGE_ITEMS_MAX as usize) {
             self.meta.change_as_node(to_command(batch.iter().copied().collect())).await?;

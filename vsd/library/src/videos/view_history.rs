@@ -1,6 +1,6 @@
 //! The views of a video on each day, for those who may change it.
 
-use vs_core::{error::Failure, feature::Feature, id::VideoId};
+use vs_core::{error::Failure, id::VideoId};
 use vs_wire::v1;
 use vsd_base::system::wall_ms;
 use vsd_core_state::{
@@ -29,7 +29,7 @@ impl Library {
         let state = self.meta.local();
         let view = state.view();
         let video = find_video(&view, caller, id)?;
-        if !caller.may_change(&video.access) || !view.upgrade()?.supports(Feature::DailyViews) {
+        if !caller.may_change(&video.access) {
             return Ok(None);
         }
 

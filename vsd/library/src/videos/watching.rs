@@ -2,7 +2,6 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     media::language::LanguageTag,
 };
 use vs_library::{
@@ -30,7 +29,6 @@ impl Library {
         request: v1::SetPositionRequest,
     ) -> Result<v1::Position, Failure> {
         let viewer = viewer_of(caller)?;
-        self.meta.local().view().upgrade()?.require(Feature::Library)?;
 
         let found = self.find_playable_soon(caller, &request.video).await?;
         let video = found.video.id;
@@ -125,7 +123,6 @@ impl Library {
     ) -> Result<Skips, Failure> {
         let viewer = viewer_of(caller)?;
         let state = self.meta.read().await?;
-        state.view().upgrade()?.require(Feature::Playlists)?;
 
         let before = state.view().skips(viewer)?;
         let Some(skips) = chosen.filter(|chosen| *chosen != before) else { return Ok(before) };
@@ -141,22 +138,12 @@ impl Library {
 
 /// `None` in the same cases as [`languages_in`].
 pub(super) fn skips_in(view: &View<'_>, caller: &Caller) -> Result<Option<Skips>, Failure> {
-    match caller.viewer() {
-        Some(viewer) if view.upgrade()?.supports(Feature::Playlists) => {
-            Ok(Some(view.skips(viewer)?))
-        }
-        _ => Ok(None),
-    }
+    Ok(caller.viewer().map(|viewer| view.skips(viewer)).transpose()?)
 }
 
-/// `None` if nothing is remembered for this caller, or not before the upgrade is finished.
+/// `None` if nothing is remembered for this caller.
 pub(super) fn languages_in(view: &View<'_>, caller: &Caller) -> Result<Option<Languages>, Failure> {
-    match caller.viewer() {
-        Some(viewer) if view.upgrade()?.supports(Feature::Library) => {
-            Ok(Some(view.languages(viewer)?))
-        }
-        _ => Ok(None),
-    }
+    Ok(caller.viewer().map(|viewer| view.languages(viewer)).transpose()?)
 }
 
 fn viewer_of(caller: &Caller) -> Result<ViewerId, Failure> {

@@ -5,7 +5,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use vs_core::{feature::Feature, sync::lock};
+use vs_core::sync::lock;
 use vsd_core_state::{
     meta::{Command, TableError, View},
     raft::timekeeper::Timekeeper,
@@ -43,7 +43,7 @@ impl LeaderClock {
     /// See [`Timekeeper::due_tick`].
     pub(crate) fn due_tick(&self) -> Result<Option<DueTick>, TableError> {
         self.consult(|timekeeper, view, now| {
-            let is_idle = timekeeper.is_idle(now) && view.upgrade()?.supports(Feature::LongTicks);
+            let is_idle = timekeeper.is_idle(now);
             Ok(timekeeper.due_tick(view, now)?.map(|tick| DueTick { tick, is_idle }))
         })
     }

@@ -10,7 +10,7 @@ use tokio::{
     time::{sleep, timeout},
 };
 use uuid::Uuid;
-use vs_core::{feature::Feature, id::NodeId, sync::lock, token::redact};
+use vs_core::{id::NodeId, sync::lock, token::redact};
 use vsd_base::{call::CommandOrigin, system::wall_ms};
 use vsd_core_state::{
     access::audit::RefusalQueue,
@@ -78,13 +78,8 @@ impl AuditLog {
             // The waiters are woken by being dropped, at the end of this round.
             let (mut entries, _waiters): (Vec<_>, Vec<_>) = lock(&self.changes).drain(..).unzip();
             entries.extend(std::iter::from_fn(|| lock(&self.refusals).pop(began.elapsed())));
-            let upgrade = state.read().view().upgrade();
-            let keeps_targets = upgrade.is_ok_and(|it| it.supports(Feature::RecoveryNotes));
             for entry in &mut entries {
                 entry.node = node;
-                if !keeps_targets {
-                    entry.facts.targets = None;
-                }
             }
 
             if matches!(state.read().view().security(), Ok(None)) {

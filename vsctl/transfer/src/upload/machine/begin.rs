@@ -41,7 +41,6 @@ impl Transfer {
             Err(failure) => return self.on_begin_failed(failure, in_advance),
         };
         self.session.may_exist = true;
-        self.node_knows_in_advance = response.knows_in_advance;
 
         let Some(session) = response.session else {
             let failure = Failure::new(ErrorCode::Internal, "the server response has no session");

@@ -53,7 +53,6 @@ impl Transfer {
             steps: Vec::new(),
             session,
             has_begun: false,
-            node_knows_in_advance: false,
             attempt_overlaps: false,
             has_hashed: false,
             was_stored_earlier: false,

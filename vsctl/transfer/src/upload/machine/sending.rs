@@ -74,9 +74,7 @@ impl Transfer {
         match result {
             Err(failure) => return self.fail_sending(sending, failure),
             Ok(AppendProgress::Complete) => {
-                if self.node_knows_in_advance {
-                    self.steps.push(Step::MarkSent);
-                }
+                self.steps.push(Step::MarkSent);
                 return self.after_previous_file(AfterPrevious::Finish(Box::new(sending)));
             }
             Ok(AppendProgress::Opened) => {}

@@ -63,8 +63,6 @@ pub(crate) struct Transfer {
     pub(super) retry_budget: RetryBudget,
     /// Whether a node has answered `Begin`. Until then only `Busy` is retried.
     pub(super) has_begun: bool,
-    /// Whether that node lets later files begin without an effect on the library.
-    pub(super) node_knows_in_advance: bool,
     /// Whether the previous file was running when the current attempt started.
     pub(super) attempt_overlaps: bool,
     /// Whether the whole file was hashed because the cluster had no room for it.

@@ -27,7 +27,6 @@ use vs_core::{
     backoff::Backoff,
     crc::Crc,
     error::{ErrorCode, Failure},
-    feature::Feature,
     group::ChunkGroup,
     hash::Hash,
     id::{AssetId, NodeId},
@@ -107,7 +106,7 @@ pub fn writable_scheme(
     scheme: Scheme,
     layout: &Layout,
 ) -> Result<Scheme, TableError> {
-    if !scheme.is_erasure_coded() || !view.upgrade()?.supports(Feature::NarrowStripes) {
+    if !scheme.is_erasure_coded() {
         return Ok(scheme);
     }
 

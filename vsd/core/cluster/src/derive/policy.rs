@@ -1,7 +1,6 @@
 //! Which originals are worth deriving, and from which tracks.
 
 use vs_core::{
-    feature::Feature,
     limit::{PAGE_ITEMS_MAX, TRACKS_MAX},
     manifest::{Track, TrackKind},
     media::rendition::Rendition,
@@ -19,8 +18,7 @@ const SAVING_DIVISOR: u64 = 4;
 /// # Errors
 /// When the tables cannot be read.
 pub fn is_deriving_on(view: &View<'_>) -> Result<bool, TableError> {
-    Ok(view.upgrade()?.supports(Feature::DerivedOriginals)
-        && view.setting(SettingName::OriginalsDerive)? > 0)
+    Ok(view.setting(SettingName::OriginalsDerive)? > 0)
 }
 
 /// Whether stored originals stay as they are for now, although new ones may be derived.

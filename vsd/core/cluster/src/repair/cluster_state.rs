@@ -4,7 +4,6 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use futures::{FutureExt, future::join_all};
 use vs_core::{
-    feature::Feature,
     group::ChunkGroup,
     hash::ChunkHash,
     id::{AssetId, Epoch, JobId, NodeId},
@@ -281,12 +280,7 @@ impl PassContext {
         let replaced = usize::try_from(view.notes()?.widest_layout).unwrap_or(usize::MAX);
         let current = layouts.last().map_or(0, Layout::width);
         // A damaged video keeps a wide layout in use, which must not undo an accepted loss.
-        let widest = if view.upgrade()?.supports(Feature::AcceptedSizes) {
-            replaced.max(current)
-        } else {
-            layouts.iter().map(Layout::width).fold(replaced, usize::max)
-        };
-        let width = ClusterWidth { current, widest };
+        let width = ClusterWidth { current, widest: replaced.max(current) };
 
         let setting = |name| view.setting(name);
         Ok(Some(Self {

@@ -4,7 +4,6 @@
 use std::collections::BTreeSet;
 
 use vs_core::{
-    feature::Feature,
     group::ChunkGroup,
     hash::ChunkHash,
     id::{AssetId, Epoch, NodeId},
@@ -179,9 +178,6 @@ impl<S: NodeHost> Repairer<S> {
         assets: &[AssetId],
         is_unreadable: bool,
     ) -> Result<(), Unavailable> {
-        if !self.host.local_state().view().upgrade()?.supports(Feature::Recovery) {
-            return Ok(());
-        }
         for some in assets.chunks(PAGE_ITEMS_MAX as usize) {
             let mark = Command::AssetsUnreadable { assets: some.to_vec(), is_unreadable };
             self.host.propose(mark).await?;

@@ -1,7 +1,6 @@
 //! Uploads that have not ended, as far as they keep data from moving or a node from leaving.
 
 use vs_core::{
-    feature::Feature,
     id::{NodeId, UploadId},
     limit::PAGE_ITEMS_MAX,
 };
@@ -26,7 +25,7 @@ pub(super) fn open_uploads(view: View<'_>) -> Result<Vec<UploadRecord>, TableErr
 pub(super) fn uploads_to_repin(view: View<'_>) -> Result<Vec<UploadId>, TableError> {
     let current = view.current_epoch()?.unwrap_or_default();
     let is_any_behind = view.epochs_in_use()?.first().is_some_and(|(oldest, _)| *oldest < current);
-    if !is_any_behind || !view.upgrade()?.supports(Feature::UploadChanges) {
+    if !is_any_behind {
         return Ok(Vec::new());
     }
 
@@ -45,9 +44,7 @@ pub(super) fn uploads_to_repin(view: View<'_>) -> Result<Vec<UploadId>, TableErr
 /// When the tables cannot be read.
 pub fn keeps_epoch(view: View<'_>, upload: &UploadRecord) -> Result<bool, TableError> {
     let is_behind = Some(upload.since) < view.current_epoch()?;
-    let will_be_repinned =
-        view.upgrade()?.supports(Feature::UploadChanges) && view.may_repin(upload)?;
-    Ok(is_behind && !will_be_repinned)
+    Ok(is_behind && !view.may_repin(upload)?)
 }
 
 /// Whether the removal of a node waits for the end of this open upload. It does not wait for a

@@ -10,7 +10,6 @@ use std::cmp::Reverse;
 use vs_core::{
     bucket::StoreError,
     error::Failure,
-    feature::Feature,
     manifest::ObjectId,
     tier::{Object, ObjectKey},
 };
@@ -126,9 +125,8 @@ pub(crate) async fn record_check(
     asset: &AssetRecord,
     loss: Option<Loss>,
 ) -> Result<bool, Failure> {
-    let has_causes = host.local_state().view().upgrade()?.supports(Feature::Recovery);
     let lost = loss.as_ref().map(|loss| loss.object);
-    let cause = if has_causes { loss.and_then(|loss| loss.cause) } else { None };
+    let cause = loss.and_then(|loss| loss.cause);
 
     let is_known = asset.lost_object == lost && asset.objects.loss_cause == cause;
     if is_known && asset.objects.failed_read.is_none() {
@@ -155,9 +153,6 @@ pub(crate) async fn record_check(
 /// Records that every object of an asset was read intact. Returns false if the asset has changed
 /// since.
 pub async fn record_verified(host: &impl NodeHost, asset: &AssetRecord) -> Result<bool, Failure> {
-    if !host.local_state().view().upgrade()?.supports(Feature::Recovery) {
-        return record_check(host, asset, None).await;
-    }
     let verified = TierCommand::ObjectsVerified { asset: asset.id, version: asset.version };
     Ok(host.propose(verified.into()).await?.into_result().is_ok())
 }
@@ -187,7 +182,7 @@ pub async fn record_failed_read<H: NodeHost>(
     }
 
     let is_news = asset.objects.failed_read.is_none() && client.tier.is_readable();
-    if is_news && state.view().upgrade()?.supports(Feature::Recovery) {
+    if is_news {
         let failed =
             TierCommand::ReadFailed { asset: asset.id, version: asset.version, object: key.id };
         host.propose(failed.into()).await?;

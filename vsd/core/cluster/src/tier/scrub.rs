@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use vs_core::{
     error::Failure,
-    feature::Feature,
     id::{AssetId, TierId},
 };
 use vsd_core_state::meta::{
@@ -96,9 +95,7 @@ async fn scrub_asset<H: NodeHost>(
 
 /// Tells operators why a pass does not get on. One that is not recorded is found again.
 pub(super) async fn report_failure(host: &impl NodeHost, tier: &TierRecord, failure: &Failure) {
-    let has_failures =
-        host.local_state().view().upgrade().is_ok_and(|it| it.supports(Feature::Recovery));
-    if has_failures && tier.scrub_failure.is_none() {
+    if tier.scrub_failure.is_none() {
         let failed = TierCommand::ScrubFailed { tier: tier.id, failure: failure.to_string() };
         drop(host.propose(failed.into()).await);
     }

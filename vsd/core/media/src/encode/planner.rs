@@ -11,7 +11,6 @@ use std::{
 };
 
 use vs_core::{
-    feature::Feature,
     id::AssetId,
     limit::PAGE_ITEMS_MAX,
     manifest::{Track, TrackKind},
@@ -115,7 +114,7 @@ async fn plan_renditions(node: &impl NodeHost, id: AssetId) -> Result<bool, Unav
             .filter(|asset| asset.state != AssetState::Dead && !asset.has_automatic_job);
         let Some(asset) = asset else { return Ok(true) };
 
-        if !is_in_use(&view, &asset)? || !view.upgrade()?.supports(Feature::TrackChanges) {
+        if !is_in_use(&view, &asset)? {
             return Ok(false);
         }
 
@@ -162,10 +161,7 @@ async fn plan_probe(
             if retry.is_some_and(|retry| node.now() < retry.at) {
                 return Ok(false);
             }
-            if !is_in_use(&view, &asset)?
-                || asset.damaged
-                || !view.upgrade()?.supports(Feature::TrackDetails)
-            {
+            if !is_in_use(&view, &asset)? || asset.damaged {
                 return Ok(false);
             }
 

@@ -110,8 +110,6 @@ async fn make_tracks<W: MediaHost>(
 ) -> Result<Vec<Command>, Failure> {
     let mut plan = writer.host.probe().await?;
     check_end(writer.host, &mut plan, original.bytes).await?;
-    let upgrade = writer.host.node().local_state().view().upgrade();
-    plan.fit_source(&upgrade.map_err(Unavailable::from)?);
 
     plan.keeps_gaps &= !attempts.cuts_gaps;
     let wanted = revision.tracks_to_make(&plan, attempts.failed > 0);

@@ -185,7 +185,7 @@ impl Revision<'_> {
 
     /// The description of the file. Streams that were not read again keep their notes.
     pub(super) fn source(&self, conversion: &Conversion) -> SourceInfo {
-        let mut source = conversion.describe_source(true);
+        let mut source = conversion.describe_source();
         if self.scope != Scope::Faulty {
             return source;
         }

@@ -6,7 +6,6 @@ use std::{collections::BTreeMap, time::Duration};
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::{AssetId, JobId},
     limit::PAGE_ITEMS_MAX,
 };
@@ -86,7 +85,7 @@ pub async fn keep_encoding(
         } else if is_captions_job(&job) {
             new.commit(Box::pin(extract_captions(&new, encoder))).await
         } else if job.kind == JobKind::Encode {
-            new.commit(Box::pin(finish::write_track(&new, &job, encoder))).await
+            new.commit(Box::pin(finish::write_track(&new, &job))).await
         } else {
             Box::pin(reprocess(&new, job.kind, originals, &mut attempts)).await
         };
@@ -130,9 +129,7 @@ fn next_job(node: &impl NodeHost, lane: Lane) -> Result<Option<(AssetId, JobReco
 
         let is_rendition =
             job.kind == JobKind::Encode && lane == Lane::Media && !is_captions_job(&job);
-        let awaits_pieces = is_rendition
-            && view.upgrade()?.supports(Feature::Pieces)
-            && !finish::is_due(&asset, &job);
+        let awaits_pieces = is_rendition && !finish::is_due(&asset, &job);
         let begin =
             Command::TrackBegin { asset: asset.id, node: node.node_id(), job: Some(job.id) };
         if !awaits_pieces && would_accept(&view, begin) && !waits_for_tier(&view, &asset)? {

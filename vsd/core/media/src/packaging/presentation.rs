@@ -3,7 +3,6 @@
 use std::{cmp::Reverse, collections::BTreeMap, ops::Range};
 
 use vs_core::{
-    feature::Feature,
     hash::Hash,
     manifest::{Segment, Track, TrackKind},
     media::{
@@ -24,6 +23,9 @@ use super::{
     pieces::{Boundary, Piece, cut, mean_bps, one_for_each},
 };
 use crate::upload::probe::language_code;
+
+/// The rules for a rendition that is begun now.
+pub(crate) const NEWEST_RULES: RenditionRules = RenditionRules::V2;
 
 /// Browsers start only at IDR pictures. A track with a longer distance between them is not offered
 /// to browsers.
@@ -182,7 +184,7 @@ impl Presentation {
             streams: Vec::new(),
             subtitles,
             begun_rules: begun.map(|(name, record)| (name.clone(), record.rules)).collect(),
-            new_rules: newest_rules(view)?,
+            new_rules: NEWEST_RULES,
         };
 
         for track in asset.tracks.iter().filter(|track| track.kind.is_audio_or_video()) {
@@ -367,12 +369,6 @@ impl Presentation {
             self.streams.iter().flat_map(|stream| &stream.pieces).map(|piece| piece.duration_us);
         (lengths.fold(webvtt::PIECE_US, u64::max) + 500_000) / 1_000_000
     }
-}
-
-/// The rules for a rendition that is begun now. Every worker of the cluster knows them.
-pub(crate) fn newest_rules(view: &View<'_>) -> Result<RenditionRules, TableError> {
-    let has_v2 = view.upgrade()?.supports(Feature::RenditionRules);
-    Ok(if has_v2 { RenditionRules::V2 } else { RenditionRules::V1 })
 }
 
 /// None if a part is missing.

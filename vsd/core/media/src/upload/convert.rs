@@ -322,9 +322,8 @@ impl Conversion {
         self.lost.iter().map(why).collect::<Vec<_>>().join("; ")
     }
 
-    /// What the probe has found, with what making the tracks has revealed. `has_media_details` is
-    /// that of the cluster's command version.
-    pub(crate) fn describe_source(&self, has_media_details: bool) -> SourceInfo {
+    /// What the probe has found, with what making the tracks has revealed.
+    pub(crate) fn describe_source(&self) -> SourceInfo {
         let mut plan = self.media.clone();
         for (track, why) in &self.lost {
             plan.leave_out(track.stream, why);
@@ -332,12 +331,11 @@ impl Conversion {
 
         if self.has_main_track() {
             let end_us = self.made.iter().map(|made| made.track.duration_us).max();
-            plan.note_damage(end_us.unwrap_or(0), self.had_read_errors, has_media_details);
+            plan.note_damage(end_us.unwrap_or(0), self.had_read_errors);
         }
 
         let video = self.made.iter().find(|made| made.track.kind == TrackKind::Video);
-        plan.source.has_new_captions =
-            plan.notes_captions && video.is_some_and(|video| video.has_captions);
+        plan.source.has_new_captions = video.is_some_and(|video| video.has_captions);
         plan.source
     }
 

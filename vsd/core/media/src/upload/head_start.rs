@@ -87,7 +87,6 @@ pub async fn make_head_start<W: MediaHost>(
     let state = host.node().linearizable_state().await?;
     let record = state.view().upload(upload)?.ok_or_else(|| given_up("the upload has ended"))?;
     let target = target_of(host.node(), &state.view(), &record)?;
-    let upgrade = state.view().upgrade()?;
     let derives = record.options.keep_original && is_deriving_on(&state.view())?;
     drop(state);
     if record.options.keep_original && !derives {
@@ -97,7 +96,7 @@ pub async fn make_head_start<W: MediaHost>(
 
     let probed = unless_cancelled(host, host.probe()).await??;
     let mut plan = probed.clone();
-    plan.fit(&upgrade, &[]);
+    plan.fit(&[]);
     let mut conversion = Conversion::new(plan.clone());
 
     let writer = TrackWriter::new(host, target.clone(), ReplicaCheck::Crc).holding();

@@ -4,7 +4,6 @@ use std::{collections::VecDeque, time::Duration};
 
 use vs_core::{
     error::Failure,
-    feature::Feature,
     id::AssetId,
     manifest::{ManifestHead, Track},
     media::{
@@ -86,17 +85,12 @@ pub async fn keep_indexing(node: &impl NodeHost, on_failure: impl Fn(AssetId, &F
     }
 }
 
-/// The next assets of the scan. There are none if this node does not lead, or if the cluster does
-/// not store indexes yet; the scan then tries again after a pause.
+/// The next assets of the scan. There are none if this node does not lead; the scan then tries again after a pause.
 fn next_assets(node: &impl NodeHost, after: Option<AssetId>) -> Result<Vec<AssetId>, TableError> {
     if node.leader_term().is_none() {
         return Ok(Vec::new());
     }
     let state = node.local_state();
-    if !state.view().upgrade()?.supports(Feature::MediaDetails) {
-        return Ok(Vec::new());
-    }
-
     let assets = state.view().assets(after, SCAN_ASSETS)?;
     Ok(assets.iter().map(|asset| asset.id).collect())
 }

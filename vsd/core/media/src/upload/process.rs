@@ -19,11 +19,9 @@ use futures::{
 use vs_core::{
     backoff::Backoff,
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::Hash,
     id::{AssetId, Ballot, UploadId},
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
-    media::details::TrackDetails,
 };
 use vsd_core_cluster::{
     cluster::{MetaState, NodeHost, Unavailable, write::writable_scheme},
@@ -37,8 +35,8 @@ use vsd_core_cluster::{
 use vsd_core_state::meta::{
     Command, TableError,
     table::{
-        Reason, Rejection, Response, SettingName, SourceInfo, UpgradeRecord, UploadPhase,
-        UploadRecord, assets::PROBE_REVISION,
+        Reason, Rejection, Response, SettingName, SourceInfo, UploadPhase, UploadRecord,
+        assets::PROBE_REVISION,
     },
 };
 
@@ -294,7 +292,6 @@ struct Attempt<'a, W: UploadHost> {
     host: &'a W,
     record: UploadRecord,
     writer: TrackWriter<'a, W>,
-    upgrade: UpgradeRecord,
     is_deriving_on: bool,
     sha256: Hash,
     bytes: u64,
@@ -320,18 +317,11 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let target =
             WriteTarget { asset: asset.id, version: record.version, ballot, scheme, layout };
 
-        let upgrade = view.upgrade()?;
-        let mode = if upgrade.supports(Feature::BatchResponses) {
-            CommitMode::Deferred
-        } else {
-            CommitMode::Immediate
-        };
-        let writer = TrackWriter::with_mode(host, target, ReplicaCheck::Crc, mode);
+        let writer = TrackWriter::with_mode(host, target, ReplicaCheck::Crc, CommitMode::Deferred);
         Ok(Self {
             host,
             record,
             writer,
-            upgrade,
             is_deriving_on: is_deriving_on(&view)?,
             sha256,
             bytes,
@@ -408,7 +398,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         check_end(self.host, &mut plan, self.bytes).await?;
 
         let mut sidecars = unless_cancelled(self.host, self.store_sidecars(&plan.tracks)).await??;
-        plan.fit(&self.upgrade, &sidecars);
+        plan.fit(&sidecars);
 
         let mut recipes = None;
         if let Some(head_start) = head_start
@@ -541,9 +531,6 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
     /// The tracks of the subtitles and the poster that came with the file. An earlier attempt may
     /// have committed them.
     async fn store_sidecars(&self, planned: &[TrackPlan]) -> Result<Vec<Track>, AttemptError> {
-        if !self.upgrade.supports(Feature::MediaDetails) {
-            return Ok(Vec::new());
-        }
         if self.is_stored() {
             let head = self.host.node().linearizable_state().await?.view().head(self.asset())?;
             return Ok(head
@@ -554,10 +541,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         }
 
         let sent = self.host.read_sidecars().await?;
-        let mut sidecars = self.with_rescued_tracks(sent).boxed().await?;
-        if !self.upgrade.supports(Feature::TrackDetails) {
-            sidecars.iter_mut().for_each(|sidecar| sidecar.details = TrackDetails::default());
-        }
+        let sidecars = self.with_rescued_tracks(sent).boxed().await?;
 
         let embedded = planned.iter().filter(|plan| plan.track.kind == TrackKind::Subtitle).count();
         let tracks = empty_tracks(&sidecars, embedded).map_err(AttemptError::Rejected)?;
@@ -594,7 +578,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             return Err(AttemptError::Rejected(refusal.because(why).because(obstacle)));
         }
 
-        if lost != self.record.repair.lost_tracks && self.upgrade.supports(Feature::Recovery) {
+        if lost != self.record.repair.lost_tracks {
             let upload = self.record.id;
             let give_up =
                 Command::UploadGiveUpTracks { upload, ballot: self.ballot(), tracks: lost };
@@ -633,9 +617,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
 
     /// Whether a file that could not be probed for this reason is stored all the same.
     fn keeps_unprobed(&self, why: &str) -> bool {
-        let can_keep = self.record.options.keep_original
-            && self.record.repair.target.is_none()
-            && self.upgrade.supports(Feature::UnplayableFiles);
+        let can_keep = self.record.options.keep_original && self.record.repair.target.is_none();
         let is_blameless = UnplayableCause::of(why) == UnplayableCause::Killed;
         self.record.keeps_unplayable || (is_blameless && can_keep)
     }
@@ -688,7 +670,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         conversion: &Conversion,
         sidecars: &[Track],
     ) -> Result<(), AttemptError> {
-        let source = self.describe_source(conversion);
+        let source = conversion.describe_source();
         if conversion.has_main_track() {
             self.store_indexes(conversion).await?;
             return self.commit(conversion.tracks_with(sidecars), Some(source), None).await;
@@ -703,15 +685,9 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         }
     }
 
-    fn describe_source(&self, conversion: &Conversion) -> SourceInfo {
-        conversion.describe_source(self.upgrade.supports(Feature::MediaDetails))
-    }
-
     async fn store_indexes(&self, conversion: &Conversion) -> Result<(), AttemptError> {
-        if self.upgrade.supports(Feature::MediaDetails) {
-            for command in index_commands(self.asset(), &conversion.made) {
-                self.propose(command).await?;
-            }
+        for command in index_commands(self.asset(), &conversion.made) {
+            self.propose(command).await?;
         }
         Ok(())
     }
@@ -736,7 +712,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         commands.push(Command::CommitDerived {
             upload: self.record.id,
             ballot: self.ballot(),
-            source: self.describe_source(conversion),
+            source: conversion.describe_source(),
             original: Box::new(original),
             tracks,
         });

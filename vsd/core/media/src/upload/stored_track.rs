@@ -4,7 +4,6 @@ use bytes::Bytes;
 use vs_core::{
     bucket::StoreError,
     error::{ErrorCode, Failure},
-    feature::Feature,
     manifest::{Part, Track},
     tier::Object,
 };
@@ -129,9 +128,7 @@ pub async fn verify_asset<N: NodeHost>(
         let (ReadError::Lost(failure) | ReadError::Unavailable(failure)) = error;
 
         // A read from a tier has recorded its own failure.
-        if track.tier().is_none()
-            && node.local_state().view().upgrade()?.supports(Feature::Recovery)
-        {
+        if track.tier().is_none() {
             let assets = vec![asset.id];
             node.propose(Command::AssetsUnreadable { assets, is_unreadable: true }).await?;
         }

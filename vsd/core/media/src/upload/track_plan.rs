@@ -7,14 +7,14 @@
 use std::sync::Arc;
 
 use vs_core::{
-    feature::Feature,
+    limit::TRACKS_MAX,
     manifest::{LEFT_OUT, POSTER_TRACK, Track, TrackKind},
     media::{details::TrackDetails, picture::Hdr},
 };
 use vsd_core_state::meta::{
     apply::publish::SOURCE_TEXT_CHARS_MAX,
     table::{
-        SourceInfo, SourceStream, UpgradeRecord,
+        SourceInfo, SourceStream,
         assets::{PROBE_REVISION, SOURCE_STREAMS_MAX},
     },
 };
@@ -109,8 +109,6 @@ pub struct MediaPlan {
     pub(crate) keeps_gaps: bool,
     /// The file ends in the middle of a packet.
     pub(crate) is_cut_in_packet: bool,
-    /// The cluster can record that the video has closed captions.
-    pub(crate) notes_captions: bool,
     /// What may be the time of the recording, the best first. The daemon reads them, because a core
     /// knows no time zones.
     pub date_tags: Vec<String>,
@@ -136,51 +134,20 @@ impl MediaPlan {
         self.set_note(stream, &left_out(why));
     }
 
-    /// Leaves out what the asset cannot have: in this cluster, and beside its original and these
-    /// sidecars.
-    pub(crate) fn fit(&mut self, upgrade: &UpgradeRecord, sidecars: &[Track]) {
-        if !upgrade.supports(Feature::TrackDetails) {
-            self.drop_details();
-        }
-        self.fit_source(upgrade);
-
-        let room = upgrade.tracks_max() - 1 - sidecars.len();
+    /// Leaves out what the asset cannot have beside its original and these sidecars.
+    pub(crate) fn fit(&mut self, sidecars: &[Track]) {
+        let room = TRACKS_MAX - 1 - sidecars.len();
         for (at, TrackPlan { stream, track, .. }) in self.tracks.clone().into_iter().enumerate() {
             if sidecars.iter().any(|sidecar| sidecar.name == track.name) {
                 self.leave_out(stream, "replaced by a sidecar file");
-            } else if track.kind == TrackKind::Poster && !upgrade.supports(Feature::MediaDetails) {
-                self.leave_out(stream, "cover art, not video");
             } else if at >= room {
                 self.leave_out(stream, &format!("more than {room} tracks"));
             }
         }
     }
 
-    /// Leaves out what the cluster cannot store yet of the date of recording and of captions.
-    pub(crate) fn fit_source(&mut self, upgrade: &UpgradeRecord) {
-        self.notes_captions = upgrade.supports(Feature::Captions);
-        if !upgrade.supports(Feature::Kinds) {
-            self.source.recorded_offset_minutes = None;
-        }
-        if !upgrade.supports(Feature::RecordedDates) {
-            self.source.date = None;
-        }
-    }
-
-    /// Leaves out what a cluster cannot store before command version 9. The video is probed again
-    /// once it can.
-    fn drop_details(&mut self) {
-        self.source.chapters.clear();
-        self.source.recorded_ms = None;
-        self.source.probe_revision = None;
-        for plan in &mut self.tracks {
-            plan.track.details = TrackDetails::default();
-        }
-    }
-
-    /// Records how much of the file is missing if its tracks end at `end_us`. `has_field` says
-    /// whether the cluster can store `missing_us` yet; if not, a stream gets a note instead.
-    pub(crate) fn note_damage(&mut self, end_us: u64, had_read_errors: bool, has_field: bool) {
+    /// Records how much of the file is missing if its tracks end at `end_us`.
+    pub(crate) fn note_damage(&mut self, end_us: u64, had_read_errors: bool) {
         // An intact file may be longer than its audio and video, because of subtitles or edits.
         if self.is_container(INDEXED) && !had_read_errors {
             return;
@@ -188,7 +155,7 @@ impl MediaPlan {
 
         let missing_us = self.announced_us.saturating_sub(end_us);
         let is_cut_off = missing_us > MISSING_US_IGNORED;
-        self.source.missing_us = (is_cut_off && has_field).then_some(missing_us);
+        self.source.missing_us = is_cut_off.then_some(missing_us);
 
         let is_damaged = is_cut_off || self.is_cut_in_packet || self.is_container(INDEXED);
         if is_damaged
@@ -346,7 +313,6 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
         announced_us: probe.announced_us(),
         keeps_gaps,
         is_cut_in_packet: false,
-        notes_captions: false,
         date_tags: probe.date_tags(),
         camera: probe.camera(),
     })

@@ -109,12 +109,9 @@ impl View<'_> {
         Ok(found.into_iter().map(|(_, video)| video).collect())
     }
 
-    /// The videos with this file name. Reads all videos while the index is incomplete.
+    /// The videos with this file name.
     pub fn videos_with_file_name(&self, name: &str) -> Read<Vec<VideoRecord>> {
-        if self.upgrade()?.has_age_index() {
-            return videos::named::<ByFileName>(self.tables, name, CANDIDATES_MAX + 1);
-        }
-        self.scan_videos(|video| video.file_names().any(|known| known == name))
+        videos::named::<ByFileName>(self.tables, name, CANDIDATES_MAX + 1)
     }
 
     /// The videos with this title or file name in any case or Unicode form; titles are preferred.

@@ -15,7 +15,7 @@ mod tests;
 
 use std::time::Duration;
 
-use vs_core::{feature::Feature, unit::millis};
+use vs_core::unit::millis;
 
 use crate::{
     meta::{
@@ -103,7 +103,6 @@ impl Timekeeper {
         // The state machine learns of a new term by its first tick.
         let is_due = clock.term != self.term
             || !self.is_idle(now)
-            || !view.upgrade()?.supports(Feature::LongTicks)
             || uncommitted >= self.timing.idle_tick
             || self.has_passed_deadline(view, clock.now.plus_ms(millis(uncommitted)))?;
         if !is_due {

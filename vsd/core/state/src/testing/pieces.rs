@@ -1,7 +1,6 @@
 //! A video whose renditions are made piece by piece, and the commands that store the pieces.
 
 use vs_core::{
-    feature::Feature,
     hash::Hash,
     id::NodeId,
     manifest::{ChunkRef, Segment},
@@ -53,10 +52,6 @@ pub fn commands(view: View<'_>, asset: &AssetRecord, name: &str, act: PieceAct) 
     };
 
     let key = RenditionKey { asset: asset.id, name: name.to_owned() };
-    let is_known = view.upgrade().expect("readable").supports(Feature::Pieces);
-    if !is_known {
-        return Vec::new();
-    }
     all.into_iter().map(|command| Command::piece(&key, command)).collect()
 }
 

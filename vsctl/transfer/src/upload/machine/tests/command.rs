@@ -200,10 +200,7 @@ impl Command {
             Step::Begin { upload, .. } => {
                 run.node = 1;
                 let session = cluster.call(1, |cluster| cluster.begin(upload, file));
-                Event::Begun(session.map(|session| v1::BeginResponse {
-                    session: Some(session),
-                    knows_in_advance: true,
-                }))
+                Event::Begun(session.map(|session| v1::BeginResponse { session: Some(session) }))
             }
             Step::HashFile => Event::Hashed(Ok(None)),
             Step::FetchVideo { .. } => {

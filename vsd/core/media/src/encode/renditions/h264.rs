@@ -44,8 +44,6 @@ struct Target {
 }
 
 impl H264Encoder<'_> {
-    pub(super) const X264: Self = Self { kind: EncoderKind::X264, device: "" };
-
     /// The arguments before the input.
     pub(super) fn device_args(self) -> String {
         let device = self.device;

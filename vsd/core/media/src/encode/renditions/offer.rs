@@ -4,7 +4,6 @@ use std::cmp::Reverse;
 
 use bytes::Bytes;
 use vs_core::{
-    feature::Feature,
     id::NodeId,
     limit::PAGE_ITEMS_MAX,
     manifest::{Track, TrackKind},
@@ -101,10 +100,7 @@ impl Offer<'_> {
     /// The sizes below every stored track. The page may ask for them, unless `renditions.ladder` is set to off.
     fn for_slow_networks(&self) -> Result<Vec<Plan>, TableError> {
         let is_forbidden = self.view.explicit_setting(SettingName::RenditionsLadder)? == Some(0);
-        if is_forbidden
-            || !self.view.upgrade()?.supports(Feature::Pieces)
-            || !self.asset.is_finished()
-        {
+        if is_forbidden || !self.asset.is_finished() {
             return Ok(Vec::new());
         }
 
@@ -121,8 +117,7 @@ impl Offer<'_> {
 
     /// The names of the renditions that are made if an app asks for them.
     pub fn for_apps(&self) -> Result<Vec<String>, TableError> {
-        let has_pieces = self.view.upgrade()?.supports(Feature::Pieces) && self.asset.is_finished();
-        Ok(if has_pieces { for_devices(self.stored) } else { Vec::new() })
+        Ok(if self.asset.is_finished() { for_devices(self.stored) } else { Vec::new() })
     }
 
     /// Whether a playlist may have named this rendition. Only apps can have another one made.
@@ -131,8 +126,6 @@ impl Offer<'_> {
 
         // A player keeps its playlist, so it may ask for the quick rendition after the full one is finished.
         let finished = self.stored.streams.iter().map(|stream| &stream.track.name);
-        let has_pieces = self.view.upgrade()?.supports(Feature::Pieces);
-        let finished = if has_pieces { Vec::from_iter(finished) } else { Vec::new() };
         let names = unfinished.iter().chain(finished);
         let sizes = names.filter_map(|name| Rendition::from_name(name)?.lines());
         let is_quick_step = quick_names(sizes.max().unwrap_or(0)).any(|quick| quick == name);
@@ -179,7 +172,7 @@ impl Offer<'_> {
     /// `renditions.ladder` gives to every video.
     fn unfinished(&self) -> Result<Vec<String>, TableError> {
         let asset = self.asset;
-        if !self.view.upgrade()?.supports(Feature::Pieces) || !asset.is_finished() {
+        if !asset.is_finished() {
             return Ok(Vec::new());
         }
 

@@ -3,7 +3,6 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use vs_core::{
-    feature::Feature,
     id::{JobId, NodeId, Version},
     limit::PAGE_ITEMS_MAX,
     media::rendition::Rendition,
@@ -20,7 +19,7 @@ use vsd_core_state::meta::{
 use super::{plan::Plan, queue::Queue};
 use crate::{
     encode::blockers::waits_for_tier,
-    packaging::presentation::{Presentation, newest_rules},
+    packaging::presentation::{NEWEST_RULES, Presentation},
 };
 
 /// A rendition that a viewer or a job needs pieces of.
@@ -84,7 +83,7 @@ impl Surveyor {
                 continue;
             }
 
-            let rules = if record.is_begun() { record.rules } else { newest_rules(view)? };
+            let rules = if record.is_begun() { record.rules } else { NEWEST_RULES };
             let plan_id = (key.clone(), asset.version);
             let mut plan = known.remove(&plan_id).filter(|plan| plan.rules == rules);
             if plan.is_none() {
@@ -127,9 +126,6 @@ fn is_encoded_whole(asset: &AssetRecord, job: JobId) -> bool {
 /// only being watched.
 fn open_renditions(view: &View<'_>) -> Result<Vec<(RenditionKey, Option<JobId>)>, TableError> {
     let mut open = Vec::new();
-    if !view.upgrade()?.supports(Feature::Pieces) {
-        return Ok(open);
-    }
     let mut add = |key: RenditionKey, job| {
         if Rendition::from_name(&key.name).is_some() && open.iter().all(|(known, _)| *known != key)
         {

@@ -77,7 +77,8 @@ fn only_a_rendition_that_is_begun_now_drops_frames() {
 
     let described = |name| {
         let plan = Plan::of(&fast, name).expect("it has a source");
-        let args = H264Encoder::X264.run_args(&plan, &(0..1), FfmpegVersion::parse(""));
+        let x264 = H264Encoder { kind: EncoderKind::X264, device: "" };
+        let args = x264.run_args(&plan, &(0..1), FfmpegVersion::parse(""));
         (plan.track.fps_milli, codec_name(&plan), args.contains("select="))
     };
     assert_eq!(described("1080p"), (60_000, "avc1.64002a".to_owned(), true));
