@@ -138,9 +138,6 @@ impl FromStr for ErrorCode {
     }
 }
 
-/// Earlier releases have only this reason in place of [`Failure::may_have_applied`], so its words must stay.
-pub const MAYBE_MADE: &str = "the change may have been made before the quorum was lost";
-
 /// An error as it is sent between programs and shown to people.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Failure {
@@ -191,7 +188,10 @@ impl Failure {
     /// Marks a change whose outcome is unknown because the quorum was lost.
     #[must_use]
     pub fn maybe_made(self) -> Self {
-        Self { may_have_applied: true, ..self.because(MAYBE_MADE) }
+        Self {
+            may_have_applied: true,
+            ..self.because("the change may have been made before the quorum was lost")
+        }
     }
 }
 

@@ -5,7 +5,7 @@ use tonic::{
     Code as Grpc, Status,
     metadata::{MetadataMap, MetadataValue},
 };
-use vs_core::error::{ErrorCode, Failure, MAYBE_MADE};
+use vs_core::error::{ErrorCode, Failure};
 
 use crate::v1;
 
@@ -132,8 +132,7 @@ pub fn failure_from_wire(mut failure: v1::Failure) -> Failure {
 
     Failure {
         code: failure.code.parse().unwrap_or(ErrorCode::Internal),
-        may_have_applied: failure.may_have_applied
-            || failure.why.iter().any(|why| why == MAYBE_MADE),
+        may_have_applied: failure.may_have_applied,
         what: failure.what,
         why: failure.why,
         hint: Some(failure.hint).filter(|hint| !hint.is_empty()),

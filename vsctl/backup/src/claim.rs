@@ -76,7 +76,7 @@ async fn claim(
     }
 
     history.save_runs(&backup).await?;
-    backup.header.owner = library.incarnation;
+    backup.header.owner = Some(library.incarnation);
     backup.header.position = None;
     backup.save_header().await?;
     Ok(history.runs.items.last().map(Run::date_ms))

@@ -1,7 +1,7 @@
 //! What a library knows of one backup and of its own recoveries, and what it is told in return.
 
 use vs_client::rpc;
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::error::Failure;
 use vs_wire::v1;
 use vsctl_base::context::Context;
 
@@ -10,8 +10,7 @@ use crate::format::contents::{Header, Incarnation};
 /// The library's side of the backup at one place.
 #[derive(Debug)]
 pub(crate) struct BackupRegistration {
-    /// None if the library runs a release that does not tell.
-    pub(crate) incarnation: Option<Incarnation>,
+    pub(crate) incarnation: Incarnation,
     /// None if it remembers no backup there.
     pub backup: Option<v1::KnownBackup>,
     /// When it last heard that a backup to any place was completed.
@@ -21,20 +20,13 @@ pub(crate) struct BackupRegistration {
 impl BackupRegistration {
     pub(crate) async fn fetch(place: &str, context: &Context) -> Result<Self, Failure> {
         let list = context.query(v1::ListBackupsRequest::default(), rpc!(backup.list_backups));
-        let list = match list.await {
-            Err(failure)
-                if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) =>
-            {
-                return Ok(Self { incarnation: None, backup: None, completed_at_ms: 0 });
-            }
-            list => list?,
-        };
+        let list = list.await?;
 
         Ok(Self {
-            incarnation: Some(Incarnation {
+            incarnation: Incarnation {
                 number: list.incarnation,
                 began_at_ms: list.recovered_at_ms,
-            }),
+            },
             backup: list.items.into_iter().find(|backup| backup.place == place),
             completed_at_ms: list.completed_at_ms,
         })
@@ -42,7 +34,7 @@ impl BackupRegistration {
 
     /// Whether the backup belongs to another incarnation of this library.
     pub(crate) fn needs_claim(&self, header: &Header, cluster: &str) -> bool {
-        let Some(own) = self.incarnation else { return false };
+        let own = self.incarnation;
 
         // A new library may have gone on with the backup while this one was thought lost.
         if header.cluster != cluster {
@@ -70,13 +62,8 @@ impl BackupRegistration {
 
 /// Tells the library of a backup. If that fails, the backup is still good.
 pub(crate) async fn note(backup: v1::KnownBackup, context: &Context) {
-    match context.query(backup, rpc!(backup.note_backup)).await {
-        Err(failure) if !matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
-            context
-                .ui
-                .message(&format!("! cannot record this for `vsctl doctor`: {}", failure.what));
-        }
-        _ => {}
+    if let Err(failure) = context.query(backup, rpc!(backup.note_backup)).await {
+        context.ui.message(&format!("! cannot record this for `vsctl doctor`: {}", failure.what));
     }
 }
 
@@ -100,7 +87,7 @@ mod tests {
     }
 
     fn library((number, began_at_ms): (u64, u64), completed_at_ms: u64) -> BackupRegistration {
-        let incarnation = Some(Incarnation { number, began_at_ms });
+        let incarnation = Incarnation { number, began_at_ms };
         BackupRegistration { incarnation, backup: None, completed_at_ms }
     }
 

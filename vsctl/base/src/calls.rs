@@ -8,7 +8,7 @@ use vs_core::{
 use vs_json::{filter::Filter, values::non_empty};
 use vs_wire::v1::{self, moderate_chat_request::Action};
 
-use crate::context::Context;
+use crate::context::{Context, check_version};
 
 /// Asks for the cluster's id, authority and stage of TLS, and for the details of the caller's
 /// token.
@@ -62,14 +62,8 @@ pub async fn set_setting(
     Ok(setting)
 }
 
-/// An earlier release does not know the call, and has no tiers.
 pub async fn fetch_tiers(context: &Context) -> Result<Vec<v1::Tier>, Failure> {
-    match context.query(v1::ListTiersRequest {}, rpc!(tiers.list_tiers)).await {
-        Err(failure) if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
-            Ok(Vec::new())
-        }
-        listed => Ok(listed?.items),
-    }
+    Ok(context.query(v1::ListTiersRequest {}, rpc!(tiers.list_tiers)).await?.items)
 }
 
 /// The cluster version, and the version that each node can run.
@@ -145,12 +139,6 @@ pub async fn fetch_audiences(
     Ok(all)
 }
 
-/// Whether a call has failed because the node does not know it. Without a rule for the call, a node
-/// with accounts refuses it.
-pub fn is_of_earlier_release(failure: &Failure) -> bool {
-    matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound | ErrorCode::Denied)
-}
-
 /// Where the videos that the caller sees were downloaded from, or else the purged ones.
 pub async fn sources(purged: bool, context: &Context) -> Result<Vec<v1::VideoSource>, Failure> {
     let mut all = Vec::new();
@@ -171,9 +159,10 @@ pub async fn sources(purged: bool, context: &Context) -> Result<Vec<v1::VideoSou
 /// sends to no other cluster, and may use all nodes of this one.
 pub async fn find_cluster(context: &Context) -> Result<String, Failure> {
     let status = match context.stale_status().await {
+        Ok(status) => check_version(&status).map(|()| status)?,
         Err(failure) if failure.code == ErrorCode::OtherCluster => return Err(failure),
         // If the cluster does not answer, the upload itself reports that.
-        status => status.unwrap_or_default(),
+        Err(_) => v1::StatusResponse::default(),
     };
 
     if let Ok(id) = status.cluster_id.parse() {

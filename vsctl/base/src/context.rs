@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use futures::future::BoxFuture;
+use tokio::sync::OnceCell;
 use tonic::{Response, Status};
 use tracing::{debug, info};
 use vs_client::{
@@ -18,8 +19,8 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     unit::millis,
+    version::PREVIOUS_VERSION,
 };
 use vs_wire::v1;
 
@@ -40,6 +41,8 @@ pub struct Context {
     deadline: Option<Instant>,
     cluster: FailoverClient,
     client_session: ClientSession,
+    /// Set once the cluster has passed [`Self::check_cluster_version`].
+    checked_version: OnceCell<()>,
 }
 
 impl Context {
@@ -52,7 +55,16 @@ impl Context {
         ui: Box<dyn Ui>,
     ) -> Self {
         let client_session = ClientSession::new(cluster.clone());
-        Self { connection, dry_run, began_at_ms: now_ms(), ui, deadline, cluster, client_session }
+        Self {
+            connection,
+            dry_run,
+            began_at_ms: now_ms(),
+            ui,
+            deadline,
+            cluster,
+            client_session,
+            checked_version: OnceCell::new(),
+        }
     }
 
     /// When the command must have ended.
@@ -171,6 +183,7 @@ impl Context {
         request: Q,
         rpc: Rpc<Q, T>,
     ) -> Result<CallResponse<T>, Failure> {
+        self.check_cluster_version().await?;
         let options = CallOptions::with_timeout(self.call_timeout()).via(first);
         let call = rpc.prepare(request);
         let answer = timed(&call.name(), self.client_session.call_with_retry(options, call)).await;
@@ -197,10 +210,12 @@ impl Context {
         options: CallOptions,
         call: PreparedCall,
     ) -> BoxFuture<'_, Result<AnyResponse, Failure>> {
-        if self.dry_run {
-            return self.send_query(options, call);
-        }
         Box::pin(async move {
+            self.check_cluster_version().await?;
+            if self.dry_run {
+                return self.send_query(options, call).await;
+            }
+
             let answer =
                 timed(&call.name(), self.client_session.call_with_retry(options, call)).await;
             answer.map(|answer| answer.value).map_err(with_stale_hint)
@@ -241,22 +256,20 @@ impl Context {
         self.status_with(self.consistency()).await
     }
 
-    /// Whether the cluster has a feature. Any account may ask this.
-    pub async fn supports(&self, feature: Feature) -> Result<bool, Failure> {
-        Ok(feature.is_in(self.stale_status().await?.cluster_version))
-    }
-
-    /// Fails unless the cluster has the feature that `what` needs. An earlier release would ignore it, and report success.
-    pub async fn require(&self, feature: Feature, what: &str) -> Result<(), Failure> {
-        if self.supports(feature).await? {
-            return Ok(());
-        }
-        Err(Failure::new(
-            ErrorCode::NotSupported,
-            format!("this cluster does not support {what} yet"),
-        )
-        .because("the cluster upgrade must be finished first")
-        .hint("vsctl cluster upgrade status"))
+    /// Fails if the cluster is too old for this program. Its nodes would ignore what they do not know, such as the limit of
+    /// an account, and report success. [`Self::mutate`] calls this itself.
+    pub async fn check_cluster_version(&self) -> Result<(), Failure> {
+        let check = async || match self.stale_status().await {
+            Ok(status) => check_version(&status),
+            // The command's own call says what the caller may not do.
+            Err(failure)
+                if matches!(failure.code, ErrorCode::Denied | ErrorCode::Unauthenticated) =>
+            {
+                Ok(())
+            }
+            Err(failure) => Err(failure),
+        };
+        self.checked_version.get_or_try_init(check).await.copied()
     }
 
     /// The status without asking a quorum, for what does not change, such as the id of the cluster.
@@ -277,6 +290,16 @@ impl Context {
             self.ui.message(&format!("✓ {done}"));
         }
     }
+}
+
+/// Refuses a cluster that is older than the previous release.
+pub(crate) fn check_version(status: &v1::StatusResponse) -> Result<(), Failure> {
+    if status.cluster_version >= PREVIOUS_VERSION {
+        return Ok(());
+    }
+    Err(Failure::new(ErrorCode::NotSupported, "the cluster is too old for this vsctl")
+        .because(format!("it needs cluster version {PREVIOUS_VERSION} or later"))
+        .hint("upgrade vsd on all nodes"))
 }
 
 /// Logs the outcome and the duration of a call, for `-vv`.

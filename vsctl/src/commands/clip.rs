@@ -10,7 +10,6 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{Exit, Failure},
-    feature::Feature,
     text::sanitize,
     unit::{format_position, millis, parse_position},
 };
@@ -59,7 +58,6 @@ pub(crate) struct ClipArgs {
 /// Runs `vsctl clip`.
 pub(crate) async fn run(args: ClipArgs, app: &App) -> anyhow::Result<Exit> {
     CLIPS.check(&app.style)?;
-    app.require(Feature::Channels, "clips").await?;
 
     let request = v1::MakeClipRequest {
         video: app.resolve_video(&args.id).await?,

@@ -3,7 +3,7 @@
 use clap::{ArgGroup, Args};
 use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
-use vs_core::{error::Exit, feature::Feature, text::counted};
+use vs_core::{error::Exit, text::counted};
 use vs_json::dates::ChangedDateRow;
 use vs_wire::v1::{self, change_dates_request::Change};
 use vsctl_terminal::{
@@ -46,7 +46,6 @@ pub(crate) struct DateArgs {
 
 pub(super) async fn run(args: DateArgs, app: &App) -> anyhow::Result<Exit> {
     CHANGED_DATES.check(&app.style)?;
-    app.require(Feature::RecordedDates, "date changes").await?;
     let videos = resolve_all(&args.ids, app).await?;
     let typed = args
         .set

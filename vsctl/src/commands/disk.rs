@@ -6,7 +6,6 @@ use clap::Subcommand;
 use vs_client::connect::channel::call;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    feature::Feature,
     id::{DirId, NodeId},
     text::{counted, sanitize},
     unit::human_bytes,
@@ -73,10 +72,7 @@ async fn ls(app: &App) -> anyhow::Result<Exit> {
     let rows = disk_rows(&status.nodes);
     if rows.is_empty() {
         let failure = Failure::new(ErrorCode::NotSupported, "no node has reported its disks");
-        return Err(failure
-            .because("the nodes have just started, or run an older vsd")
-            .hint("vsctl node ls")
-            .into());
+        return Err(failure.because("the nodes have just started").hint("vsctl node ls").into());
     }
     output::list(&app.style, &DISKS, &rows, None)?;
     if app.style.is_for_people() && !status.disk_survival.is_empty() {
@@ -107,7 +103,6 @@ async fn videos(typed: &str, app: &App) -> anyhow::Result<Exit> {
 
 /// Deletes the given-up histories of all nodes, after one question for all of them.
 async fn release(app: &App) -> anyhow::Result<Exit> {
-    app.require(Feature::RecoveryNotes, "given-up histories").await?;
     let mut holders = Vec::new();
     let mut exit = Exit::Ok;
     for node in app.status().await?.nodes.iter().filter(|node| !node.is_removed()) {

@@ -10,7 +10,7 @@ use vs_client::{
     rpc,
 };
 use vs_core::{
-    error::{ErrorCode, Exit, Failure},
+    error::{Exit, Failure},
     text::sanitize,
     unit::duration_in_words,
 };
@@ -175,20 +175,12 @@ async fn check_node(
 }
 
 fn not_checked(node: &v1::NodeInfo, failure: &Failure) -> v1::Check {
-    match failure.code {
-        ErrorCode::NotSupported => finding(
-            "reachable",
-            CheckStatus::Warning,
-            "this version of vsd does not support checks".to_owned(),
-            "vsctl cluster upgrade status",
-        ),
-        _ => finding(
-            "reachable",
-            CheckStatus::Failed,
-            format!("{}: {}", node.addr, failure.what),
-            "start the node; players must also be able to reach its node.advertise address",
-        ),
-    }
+    finding(
+        "reachable",
+        CheckStatus::Failed,
+        format!("{}: {}", node.addr, failure.what),
+        "start the node; players must also be able to reach its node.advertise address",
+    )
 }
 
 /// A check that passes is listed only if `--fix` has changed something, or if it tells the address

@@ -218,11 +218,6 @@ async fn fetch_page_as(
         return Err(Failure::new(ErrorCode::Invalid, "`--as` requires an account name"));
     }
 
-    let request = v1::ListVideosRequest { as_account: account.to_owned(), ..request };
-    let page = fetch_page(request, app).await?;
-    if page.as_account != account {
-        let what = "this node cannot list what another account sees";
-        return Err(Failure::new(ErrorCode::NotSupported, what).hint("upgrade vsd on that node"));
-    }
-    Ok(page)
+    app.check_cluster_version().await?;
+    fetch_page(v1::ListVideosRequest { as_account: account.to_owned(), ..request }, app).await
 }

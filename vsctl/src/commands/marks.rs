@@ -8,7 +8,6 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    feature::Feature,
     text::sanitize,
     unit::{format_position, millis, parse_position},
 };
@@ -86,7 +85,6 @@ static SKIPS: Schema = Schema { id: "kinds", keys: keys::<SkipsRow>, columns: &[
 /// Runs `vsctl video mark`.
 pub(super) async fn mark(args: MarkArgs, app: &App) -> anyhow::Result<Exit> {
     MARKS.check(&app.style)?;
-    app.require(Feature::Playlists, "marks").await?;
 
     let request =
         v1::GetVideoRequest { video: app.resolve_video(&args.id).await?, ..Default::default() };
@@ -173,7 +171,6 @@ async fn store(marks: &[Mark], video: &v1::Video, app: &App) -> Result<(), Failu
 /// Runs `vsctl video skip`.
 pub(super) async fn skip(args: SkipArgs, app: &App) -> anyhow::Result<Exit> {
     SKIPS.check(&app.style)?;
-    app.require(Feature::Playlists, "marks").await?;
 
     let chosen = (args.nothing || !args.kinds.is_empty()).then(|| Skips::from_iter(args.kinds));
     let to_store = if app.dry_run { None } else { chosen.clone() };

@@ -8,7 +8,7 @@ use vs_core::{
     text::sanitize,
 };
 use vs_wire::v1::{self, VideoStatus};
-use vsctl_base::{calls::is_of_earlier_release, text::short_id};
+use vsctl_base::text::short_id;
 use vsctl_terminal::app::App;
 
 use super::widening::agrees;
@@ -70,8 +70,8 @@ pub(super) async fn print_for_private(video: &v1::Video, app: &App) {
 async fn list(video: &str, app: &App) -> Result<Vec<v1::Exposure>, Failure> {
     let request = v1::ExposuresRequest { video: video.to_owned(), ids: Vec::new() };
     let mut exposures = match app.query(request, rpc!(access.list_exposures)).await {
-        // Somebody may have purged it since.
-        Err(failure) if is_of_earlier_release(&failure) || failure.code == ErrorCode::NotFound => {
+        // Somebody may have purged it since, and not every token may ask.
+        Err(failure) if matches!(failure.code, ErrorCode::NotFound | ErrorCode::Denied) => {
             Vec::new()
         }
         listed => listed?.items,

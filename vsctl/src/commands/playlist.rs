@@ -5,7 +5,6 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    feature::Feature,
     limit::PLAYLIST_VIDEOS_MAX,
     text::{counted, sanitize},
 };
@@ -194,7 +193,6 @@ pub(crate) async fn run(command: PlaylistCommand, app: &App) -> anyhow::Result<E
     let schema =
         if matches!(command, PlaylistCommand::Show { .. }) { &EPISODES } else { &PLAYLISTS };
     schema.check(&app.style)?;
-    app.require(Feature::Playlists, "playlists").await?;
 
     let changed = match command {
         PlaylistCommand::Ls { owner } => return ls(&owner.unwrap_or_default(), app).await,
@@ -335,9 +333,6 @@ async fn set(
     viewers: &ViewersArgs,
     app: &App,
 ) -> Result<v1::Playlist, Failure> {
-    if contributors.is_some() {
-        app.require(Feature::Albums, "contributors").await?;
-    }
     let contributors = contributors.map(|typed| v1::Viewers {
         names: typed
             .iter()

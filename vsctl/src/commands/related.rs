@@ -46,7 +46,7 @@ impl RelatedArgs {
         let request = v1::ListRelatedRequest { videos: names.to_vec() };
         match app.query(request, rpc!(library.list_related)).await {
             Ok(related) => Ok(related.items),
-            // An earlier release would ignore the flag. Without it, the change itself tells what is wrong with a name.
+            // Without the flag, the change itself tells what is wrong with a name.
             Err(failure) if self.with_related || failure.code.is_retryable() => Err(failure),
             Err(_) => Ok(Vec::new()),
         }

@@ -9,7 +9,6 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{Exit, Failure},
-    feature::Feature,
     text::sanitize,
 };
 use vs_json::clips::ReplacementRow;
@@ -58,7 +57,6 @@ pub(crate) struct ReplaceArgs {
 pub(super) async fn run(ReplaceArgs { id, file }: ReplaceArgs, app: &App) -> anyhow::Result<Exit> {
     REPLACEMENTS.check(&app.style)?;
     FileSource::open(&file)?;
-    app.require(Feature::Channels, "replacing videos").await?;
 
     // A video that cannot get another file is refused before that is sent.
     let request = v1::ReplaceContentRequest {

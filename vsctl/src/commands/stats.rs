@@ -74,17 +74,11 @@ pub(crate) async fn run(args: StatsArgs, app: &App) -> anyhow::Result<Exit> {
 }
 
 fn no_history(video: &v1::Video) -> Failure {
-    // The settings of a video come only for a caller who may change it.
-    if video.settings.is_none() {
-        return Failure::new(
-            ErrorCode::Denied,
-            "permission denied: daily views require edit access to the video",
-        )
-        .hint(format!("see its total views: `vsctl show {}`", video.id));
-    }
-    Failure::new(ErrorCode::NotSupported, "this library does not count views by day yet")
-        .because("the cluster upgrade must be finished first")
-        .hint("vsctl status")
+    Failure::new(
+        ErrorCode::Denied,
+        "permission denied: daily views require edit access to the video",
+    )
+    .hint(format!("see its total views: `vsctl show {}`", video.id))
 }
 
 /// A line with a bar for each day, and the sums.

@@ -62,6 +62,8 @@ pub(crate) struct FakeState {
     pub(crate) is_full: bool,
     /// Let the files of a batch be sent in advance, and finish none until this many have begun.
     pub(crate) overlapping_uploads: usize,
+    /// The cluster version, if it is not this build's.
+    pub(crate) cluster_version: Option<u32>,
     pub(crate) fails_aborts: bool,
     /// Fails this call once, before it has any effect.
     pub(crate) fault: Option<(UploadCall, ErrorCode)>,

@@ -288,3 +288,14 @@ async fn completion_offers_ids_and_is_silent_offline() {
     assert_eq!((nothing.stdout.trim(), nothing.stderr.as_str()), ("values", ""));
     assert!(took < std::time::Duration::from_secs(2), "{took:?}");
 }
+
+#[tokio::test]
+async fn a_change_is_not_sent_to_a_cluster_that_is_too_old() {
+    let fake = FakeDaemon::start().await;
+    fake.state().cluster_version = Some(24);
+
+    let refused = fake.run(&["user", "add", "tom", "--age", "8"]).await;
+
+    assert_eq!(refused.exit, Some(13), "{refused:?}");
+    assert!(refused.stderr.contains("upgrade vsd on all nodes"), "{refused:?}");
+}

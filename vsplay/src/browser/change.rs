@@ -242,7 +242,7 @@ fn deletion_of(playlist: &str) -> Undo {
     Undo::Playlist(v1::ChangePlaylistRequest::of(playlist, deletion))
 }
 
-/// Lists the related videos. A node of an earlier release knows none.
+/// Lists the related videos.
 pub(super) async fn related_to(
     videos: &[String],
     library: &Library,
@@ -256,7 +256,7 @@ pub(super) async fn related_to(
     }
 }
 
-/// Returns a video that still shows what one of these trashed videos has shown. A node of an earlier release knows none.
+/// Returns a video that still shows what one of these trashed videos has shown.
 async fn open_copy_of(trashed: &[String], library: &Library) -> Option<v1::Exposure> {
     for video in trashed {
         let request = v1::ExposuresRequest { video: video.clone(), ids: Vec::new() };

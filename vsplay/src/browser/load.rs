@@ -84,7 +84,7 @@ async fn home(library: &Library) -> Result<Rows, Failure> {
 
     let mut sections = Vec::new();
     for (shelf, listed) in HOME_SHELVES.into_iter().zip(lists) {
-        if listed.total > 0 && is_answer_to(shelf, &listed) {
+        if listed.total > 0 {
             // The whole list of folders also has the videos that are in none.
             let shelf = if shelf == Shelf::Subfolders { Shelf::Folder } else { shelf };
             sections.push(Section {
@@ -102,16 +102,6 @@ async fn home(library: &Library) -> Result<Rows, Failure> {
         sections.push(Section { shelf: Shelf::Clips, total: None, rows: Vec::new() });
     }
     Ok(Rows { start: 1, sections, ..Rows::default() })
-}
-
-/// An earlier release answers a list that it does not know with its newest videos.
-fn is_answer_to(shelf: Shelf, listed: &v1::BrowseResponse) -> bool {
-    match shelf {
-        Shelf::Live => listed.videos().any(|video| video.stream().is_open()),
-        Shelf::FilledPlaylists => listed.playlists().next().is_some(),
-        Shelf::Films => listed.videos().all(|video| video.video_kind() == VideoKind::Film),
-        _ => true,
-    }
 }
 
 /// What cannot be loaded is left out, since the list itself reports a library that does not answer.

@@ -181,7 +181,6 @@ async fn fetch(
     let addr =
         gateway.get_or_try_init(|| find_gateway(&library).map(|addr| addr.ok_or(()))).await.ok()?;
 
-    // An earlier release knows only the width.
     let path = format!("/videos/{video}/thumbnail.ppm?width=96&picture={}", role.as_str());
     Frame::of_ppm(&http.get_from_gateway(addr, &path, TIMEOUT).await?)
 }

@@ -105,7 +105,7 @@ impl Follower {
             let is_live = self.manifest.video.stream().is_open();
             match Box::pin(self.poll(is_live)).await {
                 Err(failure) if is_final(&failure) => {
-                    // An earlier release has no messages, and the video plays without them.
+                    // A recording plays without its messages.
                     if is_live {
                         let _ = self.events.send(EngineEvent::StreamLost(failure)).await;
                     }

@@ -110,17 +110,9 @@ impl Library {
             let page = self.browse(request.clone()).await?;
             videos.extend(page.videos().map(|video| video.id.clone()));
 
-            match (page.next_offset(request.offset), page.playlist) {
-                // An earlier release answers a list that it does not know with its newest videos.
-                (_, None) => {
-                    return Err(Failure::new(
-                        ErrorCode::NotSupported,
-                        "this node does not support playlists",
-                    )
-                    .hint("upgrade vsd on that node"));
-                }
-                (None, Some(playlist)) => return Ok((playlist, videos)),
-                (Some(next), _) => request.offset = next,
+            match page.next_offset(request.offset) {
+                None => return Ok((page.playlist.unwrap_or_default(), videos)),
+                Some(next) => request.offset = next,
             }
         }
     }
@@ -166,15 +158,7 @@ impl Library {
             with_series: true,
             ..Default::default()
         };
-        match self.read(ANSWER_TIMEOUT, ranked, rpc!(search.find)).await {
-            // An earlier release searches only names.
-            Err(failure)
-                if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) =>
-            {
-                self.browse(request).await
-            }
-            found => found,
-        }
+        self.read(ANSWER_TIMEOUT, ranked, rpc!(search.find)).await
     }
 
     /// For a stream that has just begun, this waits until its first seconds are recorded.

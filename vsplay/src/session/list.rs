@@ -122,7 +122,7 @@ impl PlayList {
             return None;
         }
 
-        // If this fails, as with an earlier release, the video still plays.
+        // If this fails, the video still plays.
         let request = v1::GetNeighboursRequest { video: current.manifest.id.to_string() };
         let asked =
             self.library.cluster.query(ANSWER_TIMEOUT, request, rpc!(library.get_neighbours));

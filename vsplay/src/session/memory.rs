@@ -67,7 +67,7 @@ impl Memory {
             engine.add_log_line(&format!("cannot save the position: {error}"));
         }
 
-        // An earlier release remembers nothing, so the file stays.
+        // The library remembers nothing for a caller without an account, so the file stays.
         if engine.manifest.languages.is_none() {
             return;
         }

@@ -14,7 +14,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::ClusterId,
-    limit::{DEFAULT_PORT, PAGE_ITEMS_MAX},
+    limit::DEFAULT_PORT,
     text::shell_quote,
     token::Token,
 };
@@ -53,37 +53,22 @@ pub fn resolve_video<'a>(
 
         let consistency =
             if stale { v1::Consistency::Stale } else { v1::Consistency::Linearizable };
-        let mut newest: Option<v1::Video> = None;
-        let mut page_token = String::new();
-        loop {
-            let request = v1::ListVideosRequest {
-                consistency: consistency.into(),
-                limit: if page_token.is_empty() { 1 } else { PAGE_ITEMS_MAX },
-                page_token,
-                statuses: Vec::new(),
-                newest_first: true,
-                words: Vec::new(),
-                ..Default::default()
-            };
-            let ask = crate::rpc!(meta.list_videos);
-            let page = cluster.query(deadline, request, ask).await?.value;
-
-            if !page.uploaded_again.is_empty() {
-                return Ok(page.uploaded_again);
-            }
-            newest = newest.into_iter().chain(page.items).max_by_key(|video| video.created_at_ms);
-            page_token = page.next_page_token;
-            // A cluster that is not upgraded yet lists by id, so all its pages have to be read.
-            if page.newest_first || page_token.is_empty() {
-                break;
-            }
+        let request = v1::ListVideosRequest {
+            consistency: consistency.into(),
+            limit: 1,
+            newest_first: true,
+            ..Default::default()
+        };
+        let page = cluster.query(deadline, request, crate::rpc!(meta.list_videos)).await?.value;
+        if !page.uploaded_again.is_empty() {
+            return Ok(page.uploaded_again);
         }
 
         let empty = || {
             Failure::new(ErrorCode::NotFound, "there are no videos yet")
                 .hint("upload one: `vsctl upload FILE`")
         };
-        newest.map(|video| video.id).ok_or_else(empty)
+        page.items.into_iter().next().map(|video| video.id).ok_or_else(empty)
     })
 }
 

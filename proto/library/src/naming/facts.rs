@@ -141,27 +141,6 @@ impl VideoFacts {
         *self == Self::default()
     }
 
-    /// Returns only the facts that a cluster can store before `Feature::Kinds`.
-    #[must_use]
-    pub fn before_kinds(&self) -> Self {
-        Self {
-            source_folder: self.source_folder.clone(),
-            is_title_set: self.is_title_set,
-            series: self.series.clone(),
-            season: self.season,
-            episode: self.episode,
-            year: self.year,
-            recorded_ms: self.recorded_ms,
-            ..Self::default()
-        }
-    }
-
-    /// Whether it has any of the others.
-    #[must_use]
-    pub fn needs_kinds(&self) -> bool {
-        *self != self.before_kinds()
-    }
-
     /// Returns a copy without the large fields, on which a video's name does not depend.
     #[must_use]
     pub fn for_naming(&self) -> Self {
@@ -174,7 +153,14 @@ impl VideoFacts {
             peak_viewers: self.peak_viewers,
             date: self.date,
             absent: self.absent.clone(),
-            ..self.before_kinds()
+            source_folder: self.source_folder.clone(),
+            is_title_set: self.is_title_set,
+            series: self.series.clone(),
+            season: self.season,
+            episode: self.episode,
+            year: self.year,
+            recorded_ms: self.recorded_ms,
+            ..Self::default()
         }
     }
 
@@ -219,36 +205,6 @@ impl VideoFacts {
             return Ok(());
         };
         Err(Failure::new(ErrorCode::Invalid, what))
-    }
-
-    /// Whether it has a fact that needs `Feature::Channels`.
-    #[must_use]
-    pub fn needs_channels(&self) -> bool {
-        self.replaced_ms.or(self.peak_viewers).is_some()
-    }
-
-    /// Removes the facts that need `Feature::Channels`.
-    #[must_use]
-    pub fn before_channels(self) -> Self {
-        Self { replaced_ms: None, peak_viewers: None, ..self }
-    }
-
-    /// Whether it has a fact that needs `Feature::RecordedDates`.
-    #[must_use]
-    pub fn needs_dates(&self) -> bool {
-        self.date.or(self.sidecar_date).is_some() || self.date_clues.is_some()
-    }
-
-    /// Removes the facts that need `Feature::RecordedDates`.
-    #[must_use]
-    pub fn before_dates(self) -> Self {
-        Self { date: None, sidecar_date: None, date_clues: None, ..self }
-    }
-
-    /// Whether it has a fact that needs command version 25.
-    #[must_use]
-    pub fn needs_version_25(&self) -> bool {
-        !self.absent.is_empty() || self.cut_from.is_some()
     }
 
     /// Returns the fields that `self` gives a value although `stored` declares them absent. They have

@@ -82,12 +82,12 @@ pub(crate) fn check_claimed(
 }
 
 /// A library whose system image was restored would count its newer videos as removed. Returns the
-/// position of its log, unless the node is of an earlier release.
+/// position of its log.
 pub(crate) async fn check_not_rolled_back(
     backup: &Backup,
     cluster: &str,
     context: &Context,
-) -> Result<Option<LogPosition>, Failure> {
+) -> Result<LogPosition, Failure> {
     let recorded = if backup.header.cluster == cluster { backup.header.position } else { None };
     let request = v1::CheckBackupPositionRequest {
         place: backup.medium.place.clone(),
@@ -96,10 +96,7 @@ pub(crate) async fn check_not_rolled_back(
     };
 
     match context.query(request, rpc!(backup.check_backup_position)).await {
-        Ok(current) => Ok(Some(LogPosition::new(current))),
-        Err(failure) if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
-            Ok(recorded)
-        }
+        Ok(current) => Ok(LogPosition::new(current)),
         Err(failure) => Err(failure.because("the backup was not changed")),
     }
 }

@@ -28,7 +28,6 @@ pub async fn run(backup: &Backup, context: &Context) -> Result<Vec<Failure>, Fai
     let restorer = Restorer {
         backup,
         cluster: backup.header.cluster.clone(),
-        version: context.status().await?.cluster_version,
         accounts: None,
         tiers: Vec::new(),
         present: PresentVideos::Keep,

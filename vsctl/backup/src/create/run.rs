@@ -135,9 +135,10 @@ impl<'a> Update<'a> {
         guards::check_restore_finished(&backup, &cluster, &videos, context).await?;
         guards::check_same_naming(&backup, options.as_files)?;
 
-        backup.header.position = guards::check_not_rolled_back(&backup, &cluster, context).await?;
+        backup.header.position =
+            Some(guards::check_not_rolled_back(&backup, &cluster, context).await?);
         backup.header.cluster = cluster;
-        backup.header.owner = library.incarnation;
+        backup.header.owner = Some(library.incarnation);
         backup.header.settings = fetch_settings(context)
             .await?
             .into_iter()

@@ -10,7 +10,6 @@ use tempfile::TempDir;
 use vs_client::{cli::failure_from_chain, read::reader::VideoReader, rpc};
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     limit::PAGE_ITEMS_MAX,
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
     text::sanitize,
@@ -63,7 +62,7 @@ struct Exporter<'a> {
 
 /// Writes every video that is not in the trash. Only a full disk or a lost library ends the run early.
 pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Result<(), Failure> {
-    context.require(Feature::Playlists, "exports").await?;
+    context.check_cluster_version().await?;
     let mut videos = all_videos(&Default::default(), context).await?;
     let tables = read_tables(context).await?;
     for stream in videos.extract_if(.., |video| video.is_unrecorded_stream()) {

@@ -1,6 +1,5 @@
 //! What a restore does with one video.
 
-use vs_core::feature::Feature;
 use vs_wire::v1;
 
 use crate::format::contents::Record;
@@ -32,13 +31,11 @@ pub(crate) enum RestoreAction {
 }
 
 impl RestoreAction {
-    pub(crate) fn of(record: &Record, video: Option<&v1::Video>, version: u32) -> Self {
+    pub(crate) fn of(record: &Record, video: Option<&v1::Video>) -> Self {
         let Some(video) = video else { return Self::Upload };
         if video.status() == v1::VideoStatus::Trashed {
             Self::LeaveInTrash
-        } else if replaced_ms_of(video) != record.own.facts.replaced_ms
-            && Feature::Channels.is_in(version)
-        {
+        } else if replaced_ms_of(video) != record.own.facts.replaced_ms {
             Self::KeepOtherContent
         } else if video.damaged {
             Self::Repair

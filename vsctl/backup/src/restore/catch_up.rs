@@ -3,9 +3,12 @@
 use std::collections::BTreeSet;
 
 use vs_client::rpc;
-use vs_core::{error::Failure, feature::Feature, text::sanitize};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::sanitize,
+};
 use vs_wire::v1;
-use vsctl_base::{calls::is_of_earlier_release, context::Context};
+use vsctl_base::context::Context;
 
 use crate::{
     format::{contents::Backup, last_run::AccessOutcome},
@@ -29,14 +32,10 @@ pub(crate) async fn close_again(
 
     // An account that an earlier recovery has lost is missing from later backups too, although nobody has removed it.
     // So a backup is proof only if it says what was lost, or if this recovery is the first after it.
-    let is_of_last_incarnation = backup
-        .header
-        .owner
-        .zip(library.incarnation)
-        .is_some_and(|(owner, own)| owner.number + 1 == own.number);
+    let is_of_last_incarnation =
+        backup.header.owner.is_some_and(|owner| owner.number + 1 == library.incarnation.number);
     if !is_of_last_incarnation {
-        let compares_periods = context.supports(Feature::RecoveryNotes).await?;
-        saved = saved.filter(|saved| compares_periods && saved.lost_periods.is_some());
+        saved = saved.filter(|saved| saved.lost_periods.is_some());
     }
     let Some(saved) = saved else {
         context.ui.message(CHECK_BY_HAND);
@@ -58,7 +57,8 @@ pub(crate) async fn close_again(
     }
 
     let response = match context.query_long_running(request, rpc!(backup.close_again)).await {
-        Err(failure) if is_of_earlier_release(&failure) => {
+        // An operator may restore videos, but not close what an admin has closed.
+        Err(failure) if failure.code == ErrorCode::Denied => {
             v1::CloseAgainResponse { is_unproved: true, ..Default::default() }
         }
         response => response?,

@@ -4,13 +4,11 @@
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     manifest::TrackKind,
     media::rendition::Rendition,
     text::sanitize,
 };
 use vs_wire::v1;
-use vsctl_base::calls::set_viewers;
 
 use super::{restorer::Restorer, sidecars};
 use crate::format::contents::{Record, TrackFile};
@@ -21,10 +19,6 @@ impl Restorer<'_> {
     pub(crate) async fn complete(&self, record: &Record) -> Result<bool, Failure> {
         // The owner comes first, whatever becomes of the rest. The date comes last: once it has that,
         // the video counts as restored.
-        if !Feature::RestoredDetails.is_in(self.version) {
-            self.restore_viewers(record).await?;
-            return self.add_tracks_and_messages(record).await;
-        }
         let listed_at_ms = self.find_video(record).await?.map_or(0, |video| video.created_at_ms);
         self.restore_details(record, listed_at_ms).await?;
 
@@ -37,9 +31,7 @@ impl Restorer<'_> {
     async fn add_tracks_and_messages(&self, record: &Record) -> Result<bool, Failure> {
         let has_added =
             sidecars::add_missing(self.backup, record, TrackFile::is_addable, self.context).await?;
-        if Feature::Live.is_in(self.version)
-            && let Some(chat) = &record.chat
-        {
+        if let Some(chat) = &record.chat {
             chat.restore(record.id, self.context).await?;
         }
         Ok(self.request_renditions(record).await? || has_added)
@@ -73,18 +65,6 @@ impl Restorer<'_> {
             }
             requested => requested.map(|_| true),
         }
-    }
-
-    /// Gives a private video those of its viewers that have an account here. It stands in for
-    /// `restore_details` before `Feature::RestoredDetails`.
-    async fn restore_viewers(&self, record: &Record) -> Result<(), Failure> {
-        let saved = record.viewers.iter().flatten();
-        let viewers: Vec<_> =
-            saved.filter(|name| self.has_account(name, record)).cloned().collect();
-        if !viewers.is_empty() {
-            set_viewers(record.id.to_string(), Some(viewers), self.context).await?;
-        }
-        Ok(())
     }
 
     /// Sets the owner and the viewers of a video that was restored before they had an account here.

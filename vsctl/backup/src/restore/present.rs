@@ -112,7 +112,7 @@ impl Restorer<'_> {
             backup: self.backup,
             record,
             video,
-            plan: ResetPlan::new(record, video, viewers, self.version),
+            plan: ResetPlan::new(record, video, viewers),
             context: self.context,
         }
     }

@@ -2,13 +2,8 @@
 //!
 //! Invariant: after no step do more people see the video than before the first or after the last.
 
-use vs_core::feature::Feature;
 use vs_export::node_keys::SavedFacts;
-use vs_library::{
-    field::Field,
-    folder::{FOLDER_TAG, FolderPath},
-    naming::{StoredNames, VideoFacts},
-};
+use vs_library::{field::Field, folder::FOLDER_TAG, naming::VideoFacts};
 use vs_wire::v1;
 
 use crate::format::contents::Record;
@@ -41,12 +36,7 @@ pub(crate) struct ResetPlan {
 
 impl ResetPlan {
     /// `viewers` are those of the record that have an account in the library.
-    pub(crate) fn new(
-        record: &Record,
-        video: &v1::Video,
-        viewers: Option<Vec<String>>,
-        version: u32,
-    ) -> Self {
+    pub(crate) fn new(record: &Record, video: &v1::Video, viewers: Option<Vec<String>>) -> Self {
         let present = video.private.then_some(video.viewers.as_slice());
         let widens = is_wider(viewers.as_deref(), present);
         let narrows = is_wider(present, viewers.as_deref());
@@ -58,7 +48,7 @@ impl ResetPlan {
         if viewers.is_some() && (widens || narrows || is_moved) {
             steps.push(ResetStep::SetViewers(viewers.clone()));
         }
-        if let Some(edit) = edit_for(record, video, version) {
+        if let Some(edit) = edit_for(record, video) {
             steps.push(ResetStep::Edit(Box::new(v1::EditVideoRequest {
                 may_widen: widens,
                 ..edit
@@ -81,7 +71,7 @@ impl ResetPlan {
 }
 
 /// `None` if the video has the record's title, description, tags and facts.
-fn edit_for(record: &Record, video: &v1::Video, version: u32) -> Option<v1::EditVideoRequest> {
+fn edit_for(record: &Record, video: &v1::Video) -> Option<v1::EditVideoRequest> {
     let mut set_tags = record.tags_to_wire();
     set_tags.retain(|tag| !video.tags.contains(tag));
     let keys = video.tags.iter().map(|tag| tag.key.clone());
@@ -92,7 +82,7 @@ fn edit_for(record: &Record, video: &v1::Video, version: u32) -> Option<v1::Edit
     let is_stored_alike = record.own.stored_title.as_ref().unwrap_or(&record.title) == stored;
     let is_same_title = record.title == video.title || (is_stored_alike && !has_own_title);
 
-    let (facts, clear) = other_facts(record, video, version);
+    let (facts, clear) = other_facts(record, video);
     let more = &record.own.facts.more;
     let has_other_keys =
         video.settings.as_ref().is_some_and(|settings| SavedFacts::of(settings).more != *more);
@@ -115,53 +105,29 @@ fn edit_for(record: &Record, video: &v1::Video, version: u32) -> Option<v1::Edit
 }
 
 /// Returns the record's facts if the video has others, and the fields that were set only later.
-fn other_facts(
-    record: &Record,
-    video: &v1::Video,
-    version: u32,
-) -> (Option<VideoFacts>, Vec<Field>) {
-    if !Feature::Kinds.is_in(version) {
-        return (None, Vec::new());
-    }
+fn other_facts(record: &Record, video: &v1::Video) -> (Option<VideoFacts>, Vec<Field>) {
     let Some(settings) = video.settings.as_ref() else {
         return (None, Vec::new());
     };
     let present = settings.video_facts();
-    let Record { own, title, file_name, tags, .. } = record;
-    let mut wanted = VideoFacts {
+    let wanted = VideoFacts {
         is_title_set: false,
         source_folder: None,
-        marks: if Feature::Playlists.is_in(version) { own.facts.marks.clone() } else { None },
-        ..own.facts.known.clone().before_channels()
+        replaced_ms: None,
+        peak_viewers: None,
+        ..record.own.facts.known.clone()
     };
-
-    if !Feature::RecordedDates.is_in(version) {
-        wanted = wanted.before_dates();
-    }
-    if !Feature::AbsentFacts.is_in(version) {
-        wanted.absent.clear();
-    }
 
     let mut clear = Vec::new();
     // A later date in the unsigned form would override the earlier one.
     let is_date_overridden =
         wanted.date.is_some() && wanted.recorded_ms.is_none() && present.recorded_ms.is_some();
     clear.extend(is_date_overridden.then_some(Field::RecordedAt));
-    if Feature::ClearedFacts.is_in(version) {
-        clear.extend(
-            Field::ALL
-                .into_iter()
-                .filter(|field| field.is_set_in(&present) && !field.is_set_in(&wanted)),
-        );
-    } else {
-        // Nothing can be removed, so a kind and an edition are set to what they were by the path.
-        let title = own.stored_title.as_ref().unwrap_or(title);
-        let folder = &FolderPath::of_tag(tags.get(FOLDER_TAG).map_or("", String::as_str));
-        let naming = StoredNames { title, file_name, folder, facts: &own.facts }.naming();
-        wanted.kind = wanted.kind.or(present.kind.map(|_| naming.kind));
-        wanted.edition =
-            wanted.edition.or(present.edition.as_ref().map(|_| naming.edition.unwrap_or_default()));
-    }
+    clear.extend(
+        Field::ALL
+            .into_iter()
+            .filter(|field| field.is_set_in(&present) && !field.is_set_in(&wanted)),
+    );
 
     let is_overridden = is_date_overridden || wanted.revived_in(&present).next().is_some();
     let differs = is_overridden || wanted.clone().or(present.clone()) != present;

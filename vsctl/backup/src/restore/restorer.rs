@@ -5,7 +5,6 @@ use std::{collections::BTreeSet, sync::OnceLock};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     manifest::ORIGINAL_TRACK,
     text::sanitize,
 };
@@ -30,8 +29,6 @@ use crate::{
 pub(crate) struct Restorer<'a> {
     pub backup: &'a Backup,
     pub(crate) cluster: String,
-    /// The cluster version of the library.
-    pub(crate) version: u32,
     /// The names of the library's accounts. None if the library refused to list them.
     pub accounts: Option<Vec<String>>,
     /// The names of the library's tiers.
@@ -55,7 +52,7 @@ impl Restorer<'_> {
     pub(crate) async fn restore(&self, record: &Record) -> Result<Outcome, Failure> {
         let detail = self.find(record).await?.unwrap_or_default();
         let video = detail.video.clone().unwrap_or_default();
-        match RestoreAction::of(record, detail.video.as_ref(), self.version) {
+        match RestoreAction::of(record, detail.video.as_ref()) {
             RestoreAction::Upload => return self.restore_missing(record).await,
             RestoreAction::LeaveInTrash => return Ok(Outcome::without_bytes(Status::Trashed)),
             RestoreAction::KeepOtherContent => {
@@ -124,15 +121,6 @@ impl Restorer<'_> {
         if let (Err(failure), false) = (check_whole(record), record.has_all_media()) {
             let failure = failure.because("so it cannot repair the video");
             return Err(failure.hint("upload the video's file again"));
-        }
-        if record.original().is_none() && !Feature::Recovery.is_in(self.version) {
-            let what = format!(
-                "repairing a video without its original requires cluster version {}",
-                Feature::Recovery.version()
-            );
-            return Err(
-                Failure::new(ErrorCode::Conflict, what).hint("vsctl cluster upgrade status")
-            );
         }
 
         let bytes = self.check_original(record).await?;

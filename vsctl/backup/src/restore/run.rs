@@ -1,18 +1,17 @@
 //! Uploads the videos that are missing from the library or damaged in it,
 //! under the same ids.
 
-use std::{path::Path, sync::OnceLock};
+use std::sync::OnceLock;
 
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     id::NodeId,
-    text::{sanitize, shell_quote_path},
+    text::sanitize,
 };
 use vs_wire::v1;
 use vsctl_base::{
-    calls::{fetch_settings, fetch_tiers, fetch_upgrade, find_cluster, set_setting},
+    calls::{fetch_settings, fetch_tiers, find_cluster, set_setting},
     context::Context,
 };
 
@@ -36,15 +35,6 @@ pub async fn restore(
     let selected = selection.of(backup)?;
     let records = selected.records(context)?;
 
-    let version = check_release(&backup.root, context).await?;
-    let has_absent_facts = records.iter().any(|record| !record.own.facts.absent.is_empty());
-    if has_absent_facts && !Feature::AbsentFacts.is_in(version) {
-        context.ui.message(&format!(
-            "! details set to `none` will be auto-detected again; keeping them requires cluster version {}: \
-             `vsctl cluster upgrade status`",
-            Feature::AbsentFacts.version()
-        ));
-    }
     let current_settings = fetch_settings(context).await?;
     let cluster = find_cluster(context).await?;
     let library = BackupRegistration::fetch(&backup.medium.place, context).await?;
@@ -65,9 +55,7 @@ pub async fn restore(
 
         // The accounts come first, so that the videos find their owners. If that fails, the videos
         // are restored all the same.
-        if Feature::RestoredDetails.is_in(version) {
-            other_failures.extend(access::restore(backup, accounts, context).await.err());
-        }
+        other_failures.extend(access::restore(backup, accounts, context).await.err());
         if is_other_cluster {
             restore_settings(backup, current_settings, context).await?;
         }
@@ -85,15 +73,12 @@ pub async fn restore(
     let restorer = Restorer {
         backup,
         cluster,
-        version,
-        accounts: viewer_names(version, context).await?,
+        accounts: viewer_names(context).await?,
         tiers: tier_names(backup, context).await?,
         present,
         edited: if is_behind { catch_up::edited_videos(context).await? } else { None },
         resumes_uploads: !is_unclaimed,
-        may_assign_accounts: Feature::RestoredDetails.is_in(version)
-            && selection.at.is_none()
-            && (is_other_cluster || !accounts.is_empty()),
+        may_assign_accounts: selection.at.is_none() && (is_other_cluster || !accounts.is_empty()),
         restored_accounts: accounts,
         last_run: OnceLock::new(),
         context,
@@ -138,9 +123,7 @@ async fn restore_tables(
 ) -> Vec<Failure> {
     let mut failures = Vec::new();
 
-    // `check_release` has warned of a library that remembers nothing yet.
-    let watching = watching::restore(backup, context).await;
-    failures.extend(watching.err().filter(|failure| failure.code != ErrorCode::NotSupported));
+    failures.extend(watching::restore(backup, context).await.err());
     if selection.is_whole_backup() {
         failures.extend(sinks::restore(backup, context).await.err());
         failures.extend(notifiers::restore(backup, context).await.err());
@@ -155,45 +138,6 @@ async fn restore_tables(
     }
 
     failures
-}
-
-/// Refuses a library that is too old for a restore. Returns its cluster version, and warns of what
-/// that leaves out.
-async fn check_release(dir: &Path, context: &Context) -> Result<u32, Failure> {
-    let upgrade = match fetch_upgrade(context).await {
-        // Such a release would give the videos new ids, and show the private ones.
-        Err(failure) if failure.code == ErrorCode::NotSupported => {
-            let what = "this cluster runs a release that does not support backups";
-            return Err(Failure::new(ErrorCode::NotSupported, what).hint(format!(
-                "upgrade it, or upload a backup made with `--as-files`: `vsctl upload -r {}`",
-                shell_quote_path(dir)
-            )));
-        }
-        upgrade => upgrade?,
-    };
-
-    if !Feature::RestoredDetails.is_in(upgrade.cluster_version) {
-        context.ui.message(&format!(
-            "! accounts, links, dates and views are not restored; they require cluster version \
-             {}: `vsctl cluster upgrade status`",
-            Feature::RestoredDetails.version()
-        ));
-    }
-    if !Feature::Library.is_in(upgrade.cluster_version) {
-        context.ui.message(&format!(
-            "! positions, edited series, and the viewers and links of folders are not restored; \
-             they require cluster version {}: `vsctl cluster upgrade status`",
-            Feature::Library.version()
-        ));
-    }
-    if !Feature::Live.is_in(upgrade.cluster_version) {
-        context.ui.message(&format!(
-            "! messages are not restored; they require cluster version {}: \
-             `vsctl cluster upgrade status`",
-            Feature::Live.version()
-        ));
-    }
-    Ok(upgrade.cluster_version)
 }
 
 /// Gives the values of the backup to those settings that nobody has set in this library.
@@ -212,19 +156,17 @@ async fn restore_settings(
 
 /// The names of all accounts, and `group:NAME` for each group. None if the library refuses to list
 /// its accounts. That is no error: an operator may restore videos, but may not list accounts.
-async fn viewer_names(version: u32, context: &Context) -> Result<Option<Vec<String>>, Failure> {
+async fn viewer_names(context: &Context) -> Result<Option<Vec<String>>, Failure> {
     let accounts = match access::list_accounts(context).await {
-        Err(failure) if matches!(failure.code, ErrorCode::Denied | ErrorCode::NotSupported) => {
+        Err(failure) if failure.code == ErrorCode::Denied => {
             return Ok(None);
         }
         listed => listed?,
     };
     let mut names: Vec<_> = accounts.into_iter().map(|account| account.name).collect();
 
-    if Feature::Groups.is_in(version) {
-        let groups = context.query(v1::ListGroupsRequest {}, rpc!(access.list_groups)).await?.items;
-        names.extend(groups.iter().map(|group| format!("group:{}", group.name)));
-    }
+    let groups = context.query(v1::ListGroupsRequest {}, rpc!(access.list_groups)).await?.items;
+    names.extend(groups.iter().map(|group| format!("group:{}", group.name)));
     Ok(Some(names))
 }
 

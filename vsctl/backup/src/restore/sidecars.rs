@@ -6,10 +6,8 @@ use tokio::time::{Instant, sleep};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::Hash,
     manifest::{Track, TrackKind},
-    text::sanitize,
 };
 use vs_library::artwork::Artwork;
 use vs_wire::v1;
@@ -69,13 +67,6 @@ pub(crate) async fn add_missing(
     let mut missing: Vec<_> = record.files.iter().collect();
     missing.retain(|file| is_wanted(file) && is_missing(file));
 
-    if missing.iter().any(|file| is_artwork(file)) && !context.supports(Feature::Kinds).await? {
-        missing.retain(|file| !is_artwork(file));
-        let title = sanitize(&record.title);
-        context.ui.message(&format!(
-            "! {title}: to get its artwork, restore again after the upgrade has finished"
-        ));
-    }
     if context.dry_run {
         return Ok(!missing.is_empty());
     }

@@ -2,7 +2,6 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
 };
 use vs_export::added_tracks::lost_tracks;
@@ -74,11 +73,7 @@ impl Restorer<'_> {
     ) -> Result<Vec<v1::Sidecar>, Failure> {
         let mut read = Vec::new();
         let mut bytes = 0;
-        let is_storable =
-            |file: &TrackFile| Feature::Kinds.is_in(self.version) || !sidecars::is_artwork(file);
-        for file in
-            record.files.iter().filter(|it| it.is_sidecar && is_wanted(it) && is_storable(it))
-        {
+        for file in record.files.iter().filter(|it| it.is_sidecar && is_wanted(it)) {
             bytes += file.bytes;
             if read.len() == SIDECARS_MAX || bytes > SIDECAR_BYTES_MAX as u64 {
                 break;
@@ -90,25 +85,16 @@ impl Restorer<'_> {
 
     /// All that an upload can say about the video of a record. `complete` adds the rest.
     async fn options_for_new_video(&self, record: &Record) -> Result<VideoOptions, Failure> {
-        // The owner comes later, with the details, since a quota must not keep a video from coming
-        // back.
-        let names_owner = !Feature::RestoredDetails.is_in(self.version)
-            && !record.owner.is_empty()
-            && self.has_account(&record.owner, record);
-
         let mut file = saved_file(record, self.sidecars_for_upload(record, |_| true).await?);
         let mut facts = record.own.facts.known.clone();
-        if !Feature::Channels.is_in(self.version) {
-            facts = facts.before_channels();
-        }
         if record.is_recording() {
-            self.name_joined_file(record, &mut file, &mut facts);
+            name_joined_file(record, &mut file, &mut facts);
         }
 
+        // The owner comes later, with the details, since a quota must not keep a video from coming back.
         let purpose = Purpose::Restore {
             file,
             id: record.id.to_string(),
-            owner: names_owner.then(|| record.owner.clone()),
             viewers: record.viewers.clone().unwrap_or_default(),
         };
         let plain = plain_options(record, purpose);
@@ -127,17 +113,6 @@ impl Restorer<'_> {
         })
     }
 
-    /// A library serves a recording as one file only if it has recorded the tracks itself. So the joined
-    /// tracks become its original.
-    fn name_joined_file(&self, record: &Record, file: &mut SavedFile, facts: &mut VideoFacts) {
-        file.name = portable_name(&record.title) + ".mp4";
-
-        // That name must not make an episode or a film of it.
-        if Feature::Kinds.is_in(self.version) {
-            facts.ignore_new_file_name();
-        }
-    }
-
     /// The library knows better than the backup what the video has now. So a repair sends only those
     /// sidecars, in case their tracks are damaged too, and changes no detail.
     async fn options_for_repair(
@@ -151,13 +126,18 @@ impl Restorer<'_> {
             |file: &TrackFile| sidecars::is_among(file, &tracks) || lost.contains(&file.sha256);
         let file = Some(saved_file(record, self.sidecars_for_upload(record, is_own).await?));
 
-        // Before that version, the library finds the video by the hash of its file.
-        if !Feature::Recovery.is_in(self.version) {
-            return Ok(plain_options(record, Purpose::Repair { video: None, file }));
-        }
-        let purpose = Purpose::Repair { video: Some(record.id.to_string()), file };
+        let purpose = Purpose::Repair { video: record.id.to_string(), file };
         Ok(VideoOptions { on_duplicate: OnDuplicate::Leave, ..plain_options(record, purpose) })
     }
+}
+
+/// A library serves a recording as one file only if it has recorded the tracks itself. So the joined
+/// tracks become its original.
+fn name_joined_file(record: &Record, file: &mut SavedFile, facts: &mut VideoFacts) {
+    file.name = portable_name(&record.title) + ".mp4";
+
+    // That name must not make an episode or a film of it.
+    facts.ignore_new_file_name();
 }
 
 fn saved_file(record: &Record, sidecars: Vec<v1::Sidecar>) -> SavedFile {

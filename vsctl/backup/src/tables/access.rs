@@ -122,12 +122,7 @@ async fn fetch(cluster: &str, context: &Context) -> Result<Option<SavedAccess>, 
             keeps_more_json: true,
         };
         let page = match context.query(request, rpc!(backup.save_access)).await {
-            Err(failure)
-                if matches!(
-                    failure.code,
-                    ErrorCode::Denied | ErrorCode::NotFound | ErrorCode::NotSupported
-                ) =>
-            {
+            Err(failure) if failure.code == ErrorCode::Denied => {
                 return Ok(None);
             }
             page => page?,

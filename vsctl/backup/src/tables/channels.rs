@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::Hash,
     id::ChannelId,
     text::{counted, sanitize},
@@ -72,14 +71,8 @@ pub(crate) fn saved_ids(backup: &Backup) -> Option<v1::IdList> {
 }
 
 pub async fn save(backup: &Backup, run: NewRun<'_>, context: &Context) -> Result<(), Failure> {
-    let channels = match context.query(v1::SaveChannelsRequest {}, rpc!(backup.save_channels)).await
-    {
-        // An earlier release does not know the call, and has no channels.
-        Err(failure) if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
-            return Ok(());
-        }
-        fetched => fetched?.items,
-    };
+    let channels =
+        context.query(v1::SaveChannelsRequest {}, rpc!(backup.save_channels)).await?.items;
 
     let saved: Vec<_> =
         channels.into_iter().map(SavedChannel::from_wire).collect::<Result<_, _>>()?;
@@ -102,7 +95,6 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
         return Ok(());
     }
 
-    context.require(Feature::Channels, "channels").await?;
     let request = v1::RestoreChannelsRequest { items, dry_run: context.dry_run };
     let restored = context.query_long_running(request, rpc!(backup.restore_channels)).await?;
     for warning in &restored.warnings {
@@ -119,7 +111,6 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
 
 /// Brings a removed channel back as a new one. Its old key and its links stay closed.
 pub(crate) async fn restore_named(saved: SavedChannel, context: &Context) -> Result<(), Failure> {
-    context.require(Feature::Channels, "channels").await?;
     let what = sanitize(&format!("the channel {}", saved.name));
     let present =
         context.query(v1::SaveChannelsRequest {}, rpc!(backup.save_channels)).await?.items;

@@ -30,9 +30,6 @@ pub(crate) async fn restore_named(saved: FolderViewers, context: &Context) -> Re
 
     match context.query(request.clone(), rpc!(backup.restore_folder_viewers)).await {
         Ok(_) => {}
-        Err(refusal) if refusal.code == ErrorCode::NotSupported => {
-            return Err(refusal.hint("upgrade the nodes, or use `vsctl folder viewers`"));
-        }
         Err(failure) if failure.code != ErrorCode::NotConfirmed => return Err(failure),
         Err(refusal) if context.dry_run => {
             context.ui.plan(&sanitize(&format!("plan: {}", refusal.what)))

@@ -8,7 +8,7 @@ use vs_core::{
     text::counted,
 };
 use vs_wire::v1;
-use vsctl_base::{calls::is_of_earlier_release, context::Context};
+use vsctl_base::context::Context;
 
 use super::{access::is_admin, table::read_table};
 use crate::{
@@ -30,7 +30,8 @@ pub(crate) async fn save(backup: &Backup, context: &Context) -> Result<(), Failu
     loop {
         let page =
             match context.query(v1::SaveRowsRequest { page_token }, rpc!(backup.save_rows)).await {
-                Err(failure) if is_of_earlier_release(&failure) => return Ok(()),
+                // An operator may save videos, but not these rows.
+                Err(failure) if failure.code == ErrorCode::Denied => return Ok(()),
                 page => page?,
             };
         for json in page.rows_json {
@@ -62,10 +63,7 @@ pub(crate) async fn restore(backup: &Backup, context: &Context) -> Result<(), Fa
             rows_json: page.iter().map(Value::to_string).collect(),
             ..Default::default()
         };
-        unknown += match context.query(request, rpc!(backup.restore_rows)).await {
-            Err(failure) if is_of_earlier_release(&failure) => page.len() as u64,
-            restored => restored?.unknown,
-        };
+        unknown += context.query(request, rpc!(backup.restore_rows)).await?.unknown;
     }
 
     if unknown > 0 {

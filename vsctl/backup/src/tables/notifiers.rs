@@ -2,11 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use vs_client::rpc;
-use vs_core::{
-    error::{ErrorCode, Failure},
-    feature::Feature,
-    text::sanitize,
-};
+use vs_core::{error::Failure, text::sanitize};
 use vs_wire::v1::{self, SinkState};
 use vsctl_base::context::Context;
 
@@ -60,7 +56,7 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
              add it again: `vsctl notify add URL --name {name}`"
         )));
     }
-    if missing.is_empty() || context.dry_run || !context.supports(Feature::RecoveryNotes).await? {
+    if missing.is_empty() || context.dry_run {
         return Ok(());
     }
 
@@ -70,11 +66,5 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
 }
 
 async fn fetch(context: &Context) -> Result<Vec<v1::Sink>, Failure> {
-    match context.query(v1::ListSinksRequest {}, rpc!(events.list_sinks)).await {
-        // An earlier release does not know the call, and has no notifiers.
-        Err(failure) if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
-            Ok(Vec::new())
-        }
-        listed => Ok(listed?.notifiers),
-    }
+    Ok(context.query(v1::ListSinksRequest {}, rpc!(events.list_sinks)).await?.notifiers)
 }

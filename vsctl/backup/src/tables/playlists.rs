@@ -5,7 +5,6 @@ use std::collections::{BTreeSet, HashSet};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     text::{counted, sanitize},
 };
 use vs_export::tables::{Kind, SavedPlaylist};
@@ -47,10 +46,6 @@ pub(crate) fn saved_ids(backup: &Backup) -> Option<v1::IdList> {
 }
 
 pub async fn save(backup: &Backup, run: NewRun<'_>, context: &Context) -> Result<(), Failure> {
-    if !context.supports(Feature::Playlists).await? {
-        return Ok(());
-    }
-
     let saved = fetch(context).await?;
     RowHistory::save(backup, read(backup).ok().as_deref(), &saved, run).await?;
     write_checked(backup, &backup.own_path(FILE), KEY, &saved, FileMode::OwnerOnly).await
@@ -81,9 +76,6 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
     let mut restored = 0_usize;
     let mut without_owner = BTreeSet::new();
     let saved = read(backup)?;
-    if !saved.is_empty() {
-        context.require(Feature::Playlists, "playlists").await?;
-    }
     for playlist in saved {
         let owner = playlist.owner.clone();
         let request = v1::RestorePlaylistRequest {
@@ -114,7 +106,6 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
 
 /// Brings one playlist back. If the library still has it, that gets the videos that it has lost.
 pub(crate) async fn restore_named(saved: SavedPlaylist, context: &Context) -> Result<(), Failure> {
-    context.require(Feature::Playlists, "playlists").await?;
     let what = sanitize(&format!("the playlist {}", saved.name));
     let playlist =
         match fetch(context).await?.into_iter().find(|present| present.is_same_list(&saved)) {

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use vs_client::rpc;
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::error::Failure;
 use vs_wire::v1;
 use vsctl_base::{calls::fetch_sinks, context::Context, text::how_to_start};
 
@@ -29,13 +29,7 @@ pub fn read(backup: &Backup) -> Result<Vec<SavedSink>, Failure> {
 }
 
 pub async fn save(backup: &Backup, context: &Context) -> Result<(), Failure> {
-    let sinks = match fetch_sinks(context).await {
-        // An earlier release does not know the call, and has no sinks.
-        Err(failure) if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
-            return Ok(());
-        }
-        fetched => fetched?,
-    };
+    let sinks = fetch_sinks(context).await?;
 
     let path = backup.own_path(FILE);
     if sinks.is_empty() && !backup.has_own(FILE) {

@@ -2,7 +2,7 @@
 //! not fetch them again. Only an admin saves or restores this.
 
 use vs_client::rpc;
-use vs_core::{error::Failure, feature::Feature, limit::PAGE_ITEMS_MAX};
+use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
 use vs_export::tables::RemovedSource;
 use vs_wire::v1;
 use vsctl_base::{calls::sources, context::Context};
@@ -22,10 +22,6 @@ pub fn read(backup: &Backup) -> Result<Vec<RemovedSource>, Failure> {
 }
 
 pub async fn save(backup: &Backup, context: &Context) -> Result<(), Failure> {
-    if !context.supports(Feature::Playlists).await? {
-        return Ok(());
-    }
-
     let removed = fetch(context).await?;
     if removed.is_empty() && !backup.has_own(FILE) {
         return Ok(());
@@ -50,7 +46,6 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
         return Ok(());
     }
 
-    context.require(Feature::Playlists, "imports").await?;
     send(&read(backup)?, context).await
 }
 

@@ -60,9 +60,8 @@ pub async fn save(backup: &Backup, context: &Context) -> Result<(), Failure> {
             .positions
             .retain(|id, _| id.parse().is_ok_and(|id| backup.records.contains_key(&id)));
         match fetch_into(&mut watching, &account, context).await {
-            // An earlier release does not know the call, and remembers nothing.
-            Err(failure)
-                if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {}
+            // The account may have been removed since it was listed.
+            Err(failure) if failure.code == ErrorCode::NotFound => {}
             fetched => fetched?,
         }
         saved.insert(account, watching);

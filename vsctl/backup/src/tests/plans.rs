@@ -1,7 +1,6 @@
 //! What a restore decides for one video.
 
-use vs_core::feature::Feature;
-use vs_library::naming::{VideoFacts, VideoKind};
+use vs_library::naming::VideoFacts;
 use vs_wire::v1;
 
 use super::support::{names, record};
@@ -12,8 +11,6 @@ use crate::{
         reset_plan::{ResetPlan, ResetStep},
     },
 };
-
-const VERSION: u32 = Feature::ClearedFacts.version();
 
 /// Returns the video of an unchanged record.
 fn video() -> v1::Video {
@@ -34,15 +31,15 @@ fn seen_by(viewers: &[&str]) -> v1::Video {
     v1::Video { private: true, viewers: names(viewers).unwrap(), ..video() }
 }
 
-fn only_edit(video: &v1::Video, version: u32) -> v1::EditVideoRequest {
-    match &ResetPlan::new(&record(1), video, None, version).steps[..] {
+fn only_edit(video: &v1::Video) -> v1::EditVideoRequest {
+    match &ResetPlan::new(&record(1), video, None).steps[..] {
         [ResetStep::Edit(edit)] => (**edit).clone(),
         steps => panic!("{steps:?}"),
     }
 }
 
 fn action(video: &v1::Video) -> RestoreAction {
-    RestoreAction::of(&record(1), Some(video), VERSION)
+    RestoreAction::of(&record(1), Some(video))
 }
 
 fn catches_up(revision: u64, is_edited: Option<bool>) -> bool {
@@ -51,45 +48,32 @@ fn catches_up(revision: u64, is_edited: Option<bool>) -> bool {
 
 #[test]
 fn an_unchanged_video_needs_no_step() {
-    assert_eq!(ResetPlan::new(&record(1), &video(), None, VERSION).steps, []);
+    assert_eq!(ResetPlan::new(&record(1), &video(), None).steps, []);
 }
 
 #[test]
 fn a_better_shown_title_is_no_edit() {
     let shown =
         v1::Video { title: "Party (2024)".to_owned(), stored_title: "Party".to_owned(), ..video() };
-    assert!(!ResetPlan::new(&record(1), &shown, None, VERSION).has_edit());
+    assert!(!ResetPlan::new(&record(1), &shown, None).has_edit());
 }
 
 #[test]
 fn a_later_tag_is_removed() {
     let tagged = v1::Video { tags: vec![vs_wire::parse_tag("draft")], ..video() };
-    assert_eq!(only_edit(&tagged, VERSION).unset_tags, ["draft"]);
+    assert_eq!(only_edit(&tagged).unset_tags, ["draft"]);
 }
 
 #[test]
 fn a_later_fact_is_cleared() {
-    let edit =
-        only_edit(&with_facts(VideoFacts { year: Some(1995), ..Default::default() }), VERSION);
+    let edit = only_edit(&with_facts(VideoFacts { year: Some(1995), ..Default::default() }));
     assert_eq!((edit.clear, edit.is_restore), (vec!["year".to_owned()], true));
-}
-
-#[test]
-fn an_older_library_gets_the_kind_of_the_path() {
-    let edit = only_edit(
-        &with_facts(VideoFacts { kind: Some(VideoKind::Film), ..Default::default() }),
-        VERSION - 1,
-    );
-    assert_eq!(
-        (edit.clear.len(), VideoFacts::from(edit.facts.unwrap()).kind),
-        (0, Some(VideoKind::Clip))
-    );
 }
 
 #[test]
 fn a_private_video_gets_its_viewers_before_it_moves() {
     let moved = v1::Video { tags: vec![vs_wire::parse_tag("folder=Closed")], ..seen_by(&["ana"]) };
-    let plan = ResetPlan::new(&record(1), &moved, names(&["ana"]), VERSION);
+    let plan = ResetPlan::new(&record(1), &moved, names(&["ana"]));
     assert!(
         matches!(plan.steps[..], [ResetStep::SetViewers(Some(_)), ResetStep::Edit(_)])
             && !plan.widens,
@@ -99,12 +83,8 @@ fn a_private_video_gets_its_viewers_before_it_moves() {
 
 #[test]
 fn a_video_is_opened_last() {
-    let plan = ResetPlan::new(
-        &record(1),
-        &v1::Video { title: "Secret".to_owned(), ..seen_by(&[]) },
-        None,
-        VERSION,
-    );
+    let plan =
+        ResetPlan::new(&record(1), &v1::Video { title: "Secret".to_owned(), ..seen_by(&[]) }, None);
     assert!(
         matches!(plan.steps[..], [ResetStep::Edit(_), ResetStep::SetViewers(None)]) && plan.widens,
         "{plan:?}"
@@ -113,17 +93,13 @@ fn a_video_is_opened_last() {
 
 #[test]
 fn narrowing_keeps_those_who_saw_both() {
-    let plan =
-        ResetPlan::new(&record(1), &seen_by(&["ana", "ben"]), names(&["ben", "cem"]), VERSION);
+    let plan = ResetPlan::new(&record(1), &seen_by(&["ana", "ben"]), names(&["ben", "cem"]));
     assert_eq!(plan.narrowed_viewers, names(&["ben"]));
 }
 
 #[test]
 fn narrowing_never_opens_a_video() {
-    assert_eq!(
-        ResetPlan::new(&record(1), &seen_by(&[]), names(&["ana"]), VERSION).narrowed_viewers,
-        None
-    );
+    assert_eq!(ResetPlan::new(&record(1), &seen_by(&[]), names(&["ana"])).narrowed_viewers, None);
 }
 
 #[test]

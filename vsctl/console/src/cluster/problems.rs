@@ -20,7 +20,7 @@ impl ClusterData {
             return vec![failure(what, "the console keeps trying all nodes", None)];
         }
 
-        // An earlier release sends only notes, and some notes are no problems of the cluster.
+        // Some notes are no problems of the cluster.
         let mut problems = self.status.problems.clone();
         let further_notes = self.status.notes.iter().skip(problems.len());
         problems.extend(

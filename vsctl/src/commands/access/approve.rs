@@ -5,7 +5,6 @@ use std::time::Duration;
 use clap::Args;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    feature::Feature,
     text::sanitize,
     unit::ago_in_words,
 };
@@ -64,16 +63,11 @@ impl ApproveArgs {
         let rights = match self.rights {
             Some(rights) => rights,
             None if self.pin || self.pin_stdin => DeviceRights::Watch,
-            None if app.ui.asks() && app.supports(Feature::SharedScreens).await? => {
-                DeviceRights::Watch
-            }
+            None if app.ui.asks() => DeviceRights::Watch,
             None => DeviceRights::All,
         };
 
-        // An earlier release would give all rights.
-        if rights != DeviceRights::All {
-            app.require(Feature::SharedScreens, "watch-only TVs").await?;
-        }
+        app.check_cluster_version().await?;
         Ok(rights)
     }
 }

@@ -5,7 +5,6 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    feature::Feature,
     text::{fold, sanitize},
 };
 use vs_library::folder::FolderPath;
@@ -61,14 +60,10 @@ is also kept unless you specify --folder.";
 pub(crate) async fn run(command: PhoneCommand, app: &App) -> anyhow::Result<Exit> {
     let schema = if matches!(command, PhoneCommand::Add { .. }) { &NEW_PHONES } else { &PHONES };
     schema.check(&app.style)?;
-    app.require(Feature::Phones, "phones").await?;
+    app.check_cluster_version().await?;
 
     match command {
         PhoneCommand::Add { name, folder, user } => {
-            // A node of an earlier release would take the missing folder for the top one.
-            if folder.is_none() {
-                app.require(Feature::PrivatePhones, "phones without --folder").await?;
-            }
             add(
                 v1::AddPhoneRequest {
                     name,

@@ -4,12 +4,13 @@
 use std::{cmp::Reverse, collections::BTreeMap};
 
 use vs_core::{
+    error::ErrorCode,
     limit::PAGE_ITEMS_MAX,
     text::{counted, sanitize},
 };
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
-use vsctl_base::calls::{fetch_audiences, is_of_earlier_release};
+use vsctl_base::calls::fetch_audiences;
 use vsctl_terminal::app::App;
 
 const LINES_MAX: usize = 10;
@@ -35,7 +36,8 @@ async fn print(requests: Vec<v1::GetAudiencesRequest>, app: &App) {
     }
     match fetch_audiences(requests, app).await {
         Ok(audiences) => lines(&audiences).iter().for_each(|line| app.ui.message(line)),
-        Err(failure) if is_of_earlier_release(&failure) => {}
+        // The change may have hidden the videos from the caller, and not every token may ask.
+        Err(failure) if matches!(failure.code, ErrorCode::NotFound | ErrorCode::Denied) => {}
         Err(failure) => app.ui.message(&format!("! cannot check visibility: {}", failure.what)),
     }
 }

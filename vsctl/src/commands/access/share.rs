@@ -5,7 +5,6 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{Exit, Failure},
-    feature::Feature,
     unit::DAY_MS,
 };
 use vs_wire::v1::{self, create_token_request::Grant};
@@ -91,9 +90,6 @@ pub(crate) async fn run(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
 
 async fn make_link(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
     let is_lasting = args.embed || args.channel.is_some();
-    if is_lasting || !args.sites.is_empty() {
-        app.require(Feature::Channels, "channels and embedded players").await?;
-    }
 
     let (grant, title) = grant_and_title(&args, app).await?;
     let usage = match grant {
@@ -134,7 +130,6 @@ async fn grant_and_title(args: &ShareArgs, app: &App) -> Result<(Grant, String),
     }
 
     if let Some(name) = &args.playlist {
-        app.require(Feature::Playlists, "playlists").await?;
         let listed = app
             .query(v1::BrowseRequest::of(v1::Shelf::Playlist, name, 1), rpc!(library.browse))
             .await?;

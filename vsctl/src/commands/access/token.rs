@@ -10,7 +10,7 @@ use vs_client::{
 };
 use vs_core::{
     embed::{PlayerSize, iframe_html},
-    error::{ErrorCode, Exit, Failure},
+    error::{Exit, Failure},
     text::sanitize,
     token::{Secret, Token},
     unit::millis,
@@ -211,7 +211,8 @@ pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Res
         frame_sites,
         dry_run: app.dry_run,
     };
-    let info = app.query(request, rpc!(access.create_token)).await.map_err(with_upgrade_hint)?;
+    app.check_cluster_version().await?;
+    let info = app.query(request, rpc!(access.create_token)).await?;
 
     let ends = info.expires_at_ms.map_or("does not expire".to_owned(), |at_ms| {
         format!("expires {}", human::when(&app.style, at_ms))
@@ -295,16 +296,4 @@ pub(super) async fn revoke(RevokeArgs { id }: RevokeArgs, app: &App) -> anyhow::
     app.report_change(&format!("revoke {what}"), &format!("revoked {what}"));
     output::data(&app.style, &TOKENS, &TokenRow::new(&info, None))?;
     Ok(Exit::Ok)
-}
-
-/// A node of an earlier release sees no kind in a request for a kind of link that it does not know.
-fn with_upgrade_hint(failure: Failure) -> Failure {
-    if failure.what != "the kind of token is missing" {
-        return failure;
-    }
-    Failure::new(
-        ErrorCode::NotSupported,
-        "this kind of link is not supported by the node's version",
-    )
-    .hint("upgrade the node, or add the videos to a playlist and use `vsctl share --playlist NAME`")
 }

@@ -4,7 +4,6 @@ use clap::{Args, Subcommand};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    feature::Feature,
     text::{counted, sanitize, shell_quote},
     unit::parse_bytes,
 };
@@ -148,24 +147,8 @@ impl AccountArgs {
         self.password || self.password_stdin
     }
 
-    fn needs_groups_version(&self) -> bool {
-        self.only.is_some() || self.everything || self.display_name.is_some()
-    }
-
     /// Reads the new password, if one is to be set.
     async fn into_request(self, app: &App) -> Result<v1::AccountRequest, Failure> {
-        // A node of an earlier release would ignore a limit, and make an account that sees all.
-        if self.needs_groups_version() {
-            require_groups_version(app).await?;
-        }
-
-        if self.age.is_some() {
-            app.require(Feature::AgeLimits, "age limits").await?;
-        }
-        if self.unrated_in.is_some() {
-            app.require(Feature::UnratedFolders, "folders for unrated videos").await?;
-        }
-
         let password = if self.sets_password() {
             Some(prompt::new_password(self.password_stdin, app).await?)
         } else {
@@ -259,7 +242,9 @@ async fn set(args: AccountArgs, app: &App) -> Result<v1::Account, Failure> {
         && args.age.is_none()
         && args.unrated_in.is_none()
         && !args.sets_password()
-        && !args.needs_groups_version()
+        && args.only.is_none()
+        && !args.everything
+        && args.display_name.is_none()
     {
         return Err(Failure::new(ErrorCode::Invalid, "nothing to change")
             .hint("vsctl user set NAME --role ROLE"));
@@ -308,18 +293,6 @@ fn print_limit(account: &v1::Account, app: &App) {
         "  this account can see only {folders}its own videos and those shared with it by name: vsctl ls --as {}",
         account.name
     )));
-}
-
-pub(super) async fn require_groups_version(app: &App) -> Result<(), Failure> {
-    let has = app.status().await?.cluster_version;
-    if Feature::Groups.is_in(has) {
-        return Ok(());
-    }
-    let what = format!(
-        "this requires cluster version {}, but the cluster is at version {has}",
-        Feature::Groups.version()
-    );
-    Err(Failure::new(ErrorCode::Conflict, what).hint("vsctl cluster upgrade finish"))
 }
 
 /// Lists the links that are still open after a change of the password. Whoever knew the old

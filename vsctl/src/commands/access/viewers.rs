@@ -11,10 +11,10 @@ use vs_core::{
 };
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
-use vsctl_base::{calls::is_of_earlier_release, text::short_id};
+use vsctl_base::text::short_id;
 use vsctl_terminal::app::App;
 
-use super::{lists::list_item, seen_by, user::require_groups_version};
+use super::{lists::list_item, seen_by};
 use crate::{
     commands::{
         related::{Related, RelatedArgs},
@@ -61,11 +61,6 @@ pub(crate) struct ViewersArgs {
 
 /// Runs `vsctl video viewers`.
 pub(crate) async fn run(args: ViewersArgs, app: &App) -> anyhow::Result<Exit> {
-    // A node of an earlier release would set the viewers, and not move the video.
-    if args.move_to.is_some() {
-        require_groups_version(app).await?;
-    }
-
     let video = app.resolve_video(&args.id).await?;
     let found =
         app.query(v1::GetVideoRequest { video, ..Default::default() }, rpc!(meta.get_video));
@@ -116,8 +111,7 @@ async fn offer_to_close(
     let mut exposures = match app.query(request.clone(), rpc!(access.list_exposures)).await {
         // An editor may have shut itself out.
         Err(failure)
-            if !closes_all
-                && (is_of_earlier_release(&failure) || failure.code == ErrorCode::NotFound) =>
+            if !closes_all && matches!(failure.code, ErrorCode::NotFound | ErrorCode::Denied) =>
         {
             return Ok(());
         }

@@ -9,7 +9,6 @@ use clap_complete::{ArgValueCandidates, ArgValueCompleter};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    feature::Feature,
     text::sanitize,
 };
 use vs_json::dates::parse_date;
@@ -167,19 +166,8 @@ pub(super) async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
             .into());
     }
 
-    // An earlier release would accept a contradiction, ignore newer fields, and report success.
     patch.validate()?;
     let patched = v1::EditVideoRequest::of_patch(&patch);
-    if !patch.absent.is_empty() {
-        app.require(Feature::AbsentFacts, "edits with `none`").await?;
-    } else if patched.about.is_some()
-        || !patch.clear.is_empty()
-        || patch.to_facts(&VideoFacts::default()).needs_dates()
-    {
-        app.require(Feature::ClearedFacts, "edits of these details").await?;
-    } else if patch.to_facts(&VideoFacts::default()).needs_kinds() {
-        app.require(Feature::Kinds, "kinds and editions").await?;
-    }
 
     let set_tags: Vec<_> = args.tag.iter().map(|text| vs_wire::parse_tag(text)).collect();
     for_each_video(std::slice::from_ref(&args.id), app, async |video| {

@@ -34,7 +34,7 @@ use std::{collections::HashSet, ffi::OsString, path::PathBuf, time::Duration};
 
 use clap::{Args, ValueHint};
 use clap_complete::ArgValueCompleter;
-use vs_core::{error::Exit, feature::Feature, unit::parse_duration};
+use vs_core::{error::Exit, unit::parse_duration};
 use vs_library::folder::FolderPath;
 use vsctl_base::calls::find_cluster;
 use vsctl_terminal::app::App;
@@ -116,7 +116,6 @@ pub(crate) async fn run(args: ImportArgs, app: &App) -> anyhow::Result<Exit> {
             "! yt-dlp is run with `--no-warnings`, so rejected cookies and missing subtitles go unnoticed",
         );
     }
-    app.require(Feature::Playlists, "imports").await?;
     let cluster = find_cluster(app).await?;
     // What the library has is asked only now, since the import that was waited for has added to it.
     let work_dir = WorkDir::open(args.work_dir, &cluster, app).await?;

@@ -3,7 +3,7 @@
 use clap::{ArgGroup, Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use vs_client::{cli::secret_output::restrict_stdout, rpc};
-use vs_core::{error::Failure, feature::Feature, text::sanitize, token::Secret};
+use vs_core::{error::Failure, text::sanitize, token::Secret};
 use vs_json::{
     live::{ChannelRow, KeyedChannelRow},
     values::non_empty,
@@ -138,7 +138,6 @@ pub(crate) struct ChannelName {
 pub(super) async fn run(command: ChannelCommand, app: &App) -> anyhow::Result<()> {
     let shows_key = matches!(command, ChannelCommand::Add(_) | ChannelCommand::RotateKey(_));
     if shows_key { &KEYED_CHANNELS } else { &CHANNELS }.check(&app.style)?;
-    app.require(Feature::Channels, "channels").await?;
 
     match command {
         ChannelCommand::Add(args) => add(args, app).await,

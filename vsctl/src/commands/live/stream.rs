@@ -11,7 +11,6 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    feature::Feature,
     text::{counted, sanitize},
     token::Secret,
     unit::{format_length, human_duration, millis},
@@ -221,21 +220,11 @@ impl StreamName {
     }
 }
 
-/// An earlier release has none.
 pub(crate) async fn fetch_streams(app: &App) -> Result<Vec<v1::Stream>, Failure> {
-    match app.query(v1::ListStreamsRequest {}, rpc!(live.list_streams)).await {
-        Err(failure) if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
-            Ok(Vec::new())
-        }
-        listed => Ok(listed?.items),
-    }
+    Ok(app.query(v1::ListStreamsRequest {}, rpc!(live.list_streams)).await?.items)
 }
 
 async fn create(args: CreateArgs, app: &App) -> anyhow::Result<()> {
-    if args.at.is_some() || args.grace.is_some() || args.channel.is_some() {
-        app.require(Feature::Channels, "channels and stream schedules").await?;
-    }
-
     let has_own_key = args.channel.as_ref().is_none_or(String::is_empty);
     let key = Secret(rand::random());
     let request = v1::CreateStreamRequest {
@@ -272,7 +261,6 @@ async fn create(args: CreateArgs, app: &App) -> anyhow::Result<()> {
 }
 
 async fn set_times(SetArgs { stream, at, grace }: SetArgs, app: &App) -> anyhow::Result<()> {
-    app.require(Feature::Channels, "stream schedules").await?;
     let plain = request_for(&stream.find(app).await?, StreamAction::SetTimes, app);
     let stream =
         control(v1::ControlStreamRequest { starts_at_ms: at, grace_ms: grace, ..plain }, app)
@@ -289,7 +277,6 @@ async fn set_times(SetArgs { stream, at, grace }: SetArgs, app: &App) -> anyhow:
 }
 
 async fn call_break(BreakArgs { stream, length }: BreakArgs, app: &App) -> anyhow::Result<()> {
-    app.require(Feature::Channels, "breaks").await?;
     let plain = request_for(&stream.find(app).await?, StreamAction::Break, app);
     let break_ms = length.map_or(0, |length| millis(length).max(1));
     let stream = control(v1::ControlStreamRequest { break_ms, ..plain }, app).await?;
@@ -313,7 +300,6 @@ async fn call_break(BreakArgs { stream, length }: BreakArgs, app: &App) -> anyho
 }
 
 async fn resume(name: StreamName, app: &App) -> anyhow::Result<()> {
-    app.require(Feature::Channels, "breaks").await?;
     let before = name.find(app).await?;
     let stream = control(request_for(&before, StreamAction::Resume, app), app).await?;
 

@@ -2,7 +2,7 @@
 
 use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
-    error::{ErrorCode, Exit, Failure},
+    error::{Exit, Failure},
     limit::PAGE_ITEMS_MAX,
     text::sanitize,
     unit::format_length,
@@ -40,13 +40,7 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     };
     FOUND_VIDEOS.check(&app.style)?;
 
-    let found = match fetch(&args, offset, list.limit, app).await {
-        // An earlier release does not know the call.
-        Err(failure) if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
-            return ls::run(args, app).await;
-        }
-        found => found?,
-    };
+    let found = fetch(&args, offset, list.limit, app).await?;
     app.print_staleness(found.age_ms);
     if !found.notice.is_empty() {
         app.ui.message(&format!("! {}", sanitize(&found.notice)));

@@ -217,7 +217,7 @@ impl<'a> Feeds<'a> {
         })))
     }
 
-    /// An earlier release has no streams. Any other failure shows in the status too.
+    /// A failure shows in the status too.
     async fn streams(&self) -> Update {
         let listed =
             self.connection.query(v1::ListStreamsRequest {}, rpc!(live.list_streams)).await;

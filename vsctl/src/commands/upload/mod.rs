@@ -17,10 +17,7 @@ use std::{
 
 use clap::{ArgAction, Args, ValueHint};
 use clap_complete::ArgValueCompleter;
-use vs_core::{
-    error::{ErrorCode, Exit, Failure},
-    feature::Feature,
-};
+use vs_core::error::{ErrorCode, Exit, Failure};
 use vs_library::folder::{FOLDER_TAG, FolderPath};
 use vsctl_backup::export::read_back::Export;
 use vsctl_base::calls::find_cluster;
@@ -184,12 +181,6 @@ pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit>
     } else {
         String::new()
     };
-    if args.on_trashed == Some(OnTrashed::Skip) {
-        app.require(Feature::ListingRules, "uploads that skip the trash").await?;
-    }
-    if options.keep_unplayable {
-        app.require(Feature::UnplayableFiles, "files that cannot be played").await?;
-    }
     options.base_folder = existing_spelling(options.base_folder, app).await;
     if args.recursive
         && args.folder.is_none()

@@ -96,6 +96,7 @@ impl admin_server::Admin for FakeDaemon {
         Ok(Response::new(v1::StatusResponse {
             cluster_id: "5b7d8f3c-0000-4000-8000-000000000000".to_owned(),
             version: "0.1.0".to_owned(),
+            cluster_version: state.cluster_version.unwrap_or(vs_core::version::COMMAND_VERSION),
             cluster: Some(state.cluster.clone()),
             nodes: state.nodes.clone(),
             age_ms,

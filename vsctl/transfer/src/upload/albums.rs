@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use vs_client::rpc;
-use vs_core::{error::Failure, feature::Feature};
+use vs_core::error::Failure;
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsctl_base::context::Context;
@@ -27,7 +27,6 @@ impl UploadedFolders {
             return Ok(v1::KeptAlbums::default());
         }
 
-        context.require(Feature::Albums, "albums").await?;
         let folders = self.0.iter().filter(|(_, videos)| !videos.is_disjoint(&repeated));
         let folders = folders
             .map(|(path, videos)| v1::UploadedFolder {

@@ -17,10 +17,7 @@ use vs_core::{
 };
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
-use vsctl_base::{
-    calls::{fetch_audiences, is_of_earlier_release},
-    context::Context,
-};
+use vsctl_base::{calls::fetch_audiences, context::Context};
 
 use super::source::FileSource;
 use crate::scan::{
@@ -60,7 +57,8 @@ pub async fn base_folder(
     let mut files: Vec<_> =
         inputs.iter().flatten().filter_map(|it| local_file(it, roots)).collect();
     match find_videos(&mut files, context).await {
-        Err(failure) if is_of_earlier_release(&failure) => return Ok(top),
+        // A token that may only upload cannot look for videos.
+        Err(failure) if failure.code == ErrorCode::Denied => return Ok(top),
         found => found?,
     }
 

@@ -72,7 +72,7 @@ pub(super) async fn ensure_stored(
     match plan {
         SidecarPlan::Nothing => return Ok(notices),
         SidecarPlan::ReportMissing => {
-            return Err("a node may be running an older vsd: `vsctl status`".into());
+            return Err("the node has not stored it".into());
         }
         SidecarPlan::Add | SidecarPlan::Describe => {}
     }

@@ -10,7 +10,6 @@ use serde_json::json;
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     hash::Hash,
     limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
 };
@@ -48,7 +47,6 @@ impl ExportedUpload {
         context: &Context,
     ) -> Result<Option<(Self, TransferOptions)>, Failure> {
         let Some(mut video) = ExportedVideo::beside(path)? else { return Ok(None) };
-        context.require(Feature::RecordedDates, "uploading exports").await?;
         if given.options.private {
             video.viewers = Some(Vec::new());
             video.own_viewers = Some(Vec::new());
@@ -88,7 +86,7 @@ impl ExportedUpload {
             later_sidecars: Vec::new(),
             has_lost_sidecar: false,
         };
-        let identity = upload.identity(present, given.options.on_duplicate, context).await?;
+        let identity = upload.identity(present, given.options.on_duplicate);
 
         // A video that is present gets no sidecars, unless its bytes have to be replaced.
         let sidecars = upload.read_sidecars(path, outcome);
@@ -101,36 +99,25 @@ impl ExportedUpload {
     }
 
     /// Decides what becomes of the exported id, given the video that has this id in the library.
-    async fn identity(
+    fn identity(
         &self,
         present: Option<v1::VideoDetail>,
         on_duplicate: OnDuplicate,
-        context: &Context,
-    ) -> Result<ExportedIdentity, Failure> {
+    ) -> ExportedIdentity {
         let id = self.video.id.to_string();
         let Some(present) = present else {
-            let may_keep_id = self.is_operator;
-            return Ok(if may_keep_id {
+            return if self.is_operator {
                 ExportedIdentity::Kept(id)
             } else {
                 ExportedIdentity::Replaced
-            });
+            };
         };
 
         let is_whole = present.redundancy.is_some_and(|chunks| chunks.missing == 0);
         if !is_whole || matches!(on_duplicate, OnDuplicate::New | OnDuplicate::Error) {
-            return Ok(ExportedIdentity::Replaced);
+            return ExportedIdentity::Replaced;
         }
-
-        // An earlier release looks only at the hash, and would then add a second video or answer with another.
-        let owner = present.video.map(|video| video.owner).unwrap_or_default();
-        let is_of_another = owner != self.account.as_deref().unwrap_or_default();
-        let is_overlooked = is_of_another && (!self.is_operator || self.video.viewers.is_some());
-        if is_overlooked || self.video.is_duplicate {
-            let what = "recognising exported videos";
-            context.require(Feature::ExportedIds, what).await?;
-        }
-        Ok(ExportedIdentity::Present(id))
+        ExportedIdentity::Present(id)
     }
 
     /// Adds what the upload itself has not carried.

@@ -5,7 +5,6 @@
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     limit::TAGS_MAX,
     unit::DAY_MS,
 };
@@ -45,7 +44,7 @@ pub async fn fill_in(
     let video = context.query(request, rpc!(meta.get_video)).await?.video.unwrap_or_default();
     let Some(settings) = video.settings.clone() else { return Ok(Vec::new()) };
     let known = settings.video_facts();
-    let facts = more_facts(&known, found_facts, context).await?;
+    let facts = more_facts(&known, found_facts);
 
     // A video that was moved to the top has a source folder and a later revision, and stays there.
     let was_edited = video.revision > 1;
@@ -89,12 +88,8 @@ pub async fn fill_in(
     Ok(added)
 }
 
-/// The known facts with the found ones, as far as the cluster stores those. `None` if that adds nothing.
-async fn more_facts(
-    known: &VideoFacts,
-    mut found: VideoFacts,
-    context: &Context,
-) -> Result<Option<VideoFacts>, Failure> {
+/// The known facts with the found ones. `None` if that adds nothing.
+fn more_facts(known: &VideoFacts, mut found: VideoFacts) -> Option<VideoFacts> {
     // A kind would overrule the series that somebody has set.
     if known.series.is_some() {
         found.kind = None;
@@ -105,22 +100,7 @@ async fn more_facts(
     }
     known.absent.iter().for_each(|field| field.clear(&mut found));
 
-    let mut all = known.clone().or(found);
-    if all == *known {
-        return Ok(None);
-    }
-
-    let version = context.stale_status().await?.cluster_version;
-    if !Feature::Playlists.is_in(version) {
-        all.marks = None;
-    }
-    if !Feature::RecordedDates.is_in(version) {
-        all = all.before_dates();
-    }
-    if !Feature::Kinds.is_in(version) {
-        all = all.before_kinds();
-    }
-    Ok(Some(all).filter(|all| all != known && Feature::Library.is_in(version)))
+    Some(known.clone().or(found)).filter(|all| all != known)
 }
 
 /// Marks a video as watched by the caller, as its `.nfo` says. The mark is dated back to 1970, so that

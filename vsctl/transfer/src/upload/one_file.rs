@@ -3,7 +3,7 @@
 use std::fs;
 
 use vs_client::sidecar::ReadSidecar;
-use vs_core::{error::Failure, feature::Feature};
+use vs_core::error::Failure;
 use vs_library::files::companions::SidecarFile;
 use vs_wire::v1;
 use vsctl_base::{context::Context, text::truncation_note, ui::ProgressReporter};
@@ -19,10 +19,7 @@ use super::{
     purpose::Purpose,
     transfer::{TransferOptions, UploadOutcome},
 };
-use crate::scan::{
-    files::Input,
-    sidecars::{detail_files::DetailFiles, read::read_sidecars},
-};
+use crate::scan::{files::Input, sidecars::read::read_sidecars};
 
 /// Uploads one input with its subtitles and poster. If it is alone in its command, it also sets
 /// the message that an interruption prints.
@@ -71,7 +68,7 @@ async fn upload_with_sidecars(
 ) -> UploadOutcome {
     outcome.is_new_video = transfer.options.on_duplicate == OnDuplicate::New;
 
-    let (files, artwork_warning) = storable_files(input, context).await;
+    let files = if let Input::File(_, files) = input { files.clone() } else { Vec::new() };
     let sidecars = read_sidecars(&files, transfer.encoding);
     let mut sent = Vec::from_iter(sidecars.iter().flatten().map(|read| read.message.clone()));
     if let Some(saved) = transfer.options.purpose.saved_file() {
@@ -93,7 +90,6 @@ async fn upload_with_sidecars(
     outcome.is_new_video = conclusion.is_new_video;
     outcome.warnings.extend(conclusion.warning);
     note_session(&session, &mut outcome);
-    outcome.warnings.extend(artwork_warning);
 
     if conclusion.may_change_video {
         Box::pin(add_details(input, &session, transfer, context, &mut outcome)).await;
@@ -144,22 +140,6 @@ async fn store_sidecars(
             Err(why) => outcome.warnings.push(format!("{path} was not stored: {why}")),
         }
     }
-}
-
-/// The files beside an input that the library can store, and a warning if those are not all.
-async fn storable_files(input: &Input, context: &Context) -> (Vec<SidecarFile>, Option<String>) {
-    let mut files = if let Input::File(_, files) = input { files.clone() } else { Vec::new() };
-
-    // An earlier release would take each picture for the poster.
-    let has_artwork = files.iter().any(|file| file.artwork.is_some());
-    let has_details = matches!(input, Input::File(path, _) if DetailFiles::of(path).into_paths().next().is_some());
-    if !(has_artwork || has_details) || context.supports(Feature::Kinds).await.unwrap_or(true) {
-        return (files, None);
-    }
-    files.retain(|file| file.artwork.is_none());
-    let warning = "artwork and details such as the cast are not stored yet; upload it again once \
-                   `vsctl cluster upgrade status` says that the upgrade is finished";
-    (files, Some(warning.to_owned()))
 }
 
 /// Uploads an input. If it is a duplicate of a copy that is to be verified and cannot be read, it is

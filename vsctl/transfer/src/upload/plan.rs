@@ -193,7 +193,7 @@ mod tests {
 
     #[test]
     fn a_repair_adds_nothing_to_its_video() {
-        let purpose = Purpose::Repair { video: Some(VIDEO.to_owned()), file: None };
+        let purpose = Purpose::Repair { video: VIDEO.to_owned(), file: None };
         let repair =
             VideoOptions { on_duplicate: OnDuplicate::Leave, purpose, ..VideoOptions::default() };
         assert!(!Conclusion::of(&new_video(), &repair).may_change_video);

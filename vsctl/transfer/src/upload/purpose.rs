@@ -13,15 +13,12 @@ pub enum Purpose {
         file: SavedFile,
         /// The id that the video had.
         id: String,
-        /// `None` if the uploader owns it at first.
-        owner: Option<String>,
         /// The accounts that see it, if it is private.
         viewers: Vec<String>,
     },
     /// To replace the bytes of a damaged video, and change nothing else.
     Repair {
-        /// `None` in a library that can find the video only by the hash of its file.
-        video: Option<String>,
+        video: String,
         /// `None` if the file is from a watched folder, and not from a backup.
         file: Option<SavedFile>,
     },
@@ -82,12 +79,11 @@ impl Purpose {
 
         match self {
             Self::New => {}
-            Self::Restore { id, owner, viewers, .. } => {
+            Self::Restore { id, viewers, .. } => {
                 request.video.clone_from(id);
-                request.owner = owner.clone().unwrap_or_default();
                 request.viewers.clone_from(viewers);
             }
-            Self::Repair { video, .. } => request.repairs = video.clone().unwrap_or_default(),
+            Self::Repair { video, .. } => request.repairs.clone_from(video),
             Self::ReadBack { identity, viewers, .. } => {
                 request.viewers.clone_from(viewers);
                 match identity {

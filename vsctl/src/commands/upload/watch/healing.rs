@@ -62,7 +62,7 @@ pub(super) async fn repair(
     app: &App,
 ) -> Result<(), Failure> {
     let mut transfer = TransferOptions { resumable: false, ..watching.clone() };
-    transfer.options.purpose = Purpose::Repair { video: Some(video), file: None };
+    transfer.options.purpose = Purpose::Repair { video, file: None };
     transfer.options.redundancy = Redundancy::Auto;
     transfer.options.on_duplicate = OnDuplicate::Leave;
 

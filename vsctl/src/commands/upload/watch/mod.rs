@@ -24,7 +24,6 @@ use std::{
 use vs_client::{cli::print_failure, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    feature::Feature,
     text::sanitize,
 };
 use vs_library::files::companions::SidecarFile;
@@ -87,15 +86,6 @@ struct Watcher<'a> {
 
 /// Runs until it is interrupted, or cannot write its ledger.
 pub(super) async fn run(batch: &Batch, folders: &FolderOptions, app: &App) -> anyhow::Result<Exit> {
-    // An earlier version would take videos out of the trash.
-    if !app.supports(Feature::Library).await? {
-        let what =
-            format!("watching a folder requires cluster version {}", Feature::Library.version());
-        return Err(Failure::new(ErrorCode::NotSupported, what)
-            .hint("vsctl cluster upgrade status")
-            .into());
-    }
-
     let mut watcher = Watcher {
         batch,
         app,
@@ -345,13 +335,6 @@ impl Watcher<'_> {
             }
             return Ok(fill_in(video, &transfer.options, &found, self.app).await?.join(", "));
         };
-
-        if file.artwork.is_some() && !self.app.supports(Feature::Kinds).await? {
-            let what = format!("artwork requires cluster version {}", Feature::Kinds.version());
-            return Err(
-                Failure::new(ErrorCode::NotSupported, what).hint("vsctl cluster upgrade status")
-            );
-        }
 
         let read = read_sidecars(std::slice::from_ref(file), transfer.encoding).remove(0);
         let read = read.map_err(|why| {

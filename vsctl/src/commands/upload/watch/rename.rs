@@ -5,7 +5,6 @@ use std::path::{Path, absolute};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    feature::Feature,
     text::{sanitize, shell_quote},
 };
 use vs_library::{
@@ -51,7 +50,7 @@ pub(super) async fn follow(
 
     let folder = after.folder();
     let moves = video.folder() == before.folder() && video.folder() != folder;
-    if !settings.has_own_title && app.supports(Feature::Kinds).await? {
+    if !settings.has_own_title {
         let file_name = to.file_name().unwrap_or_default().to_string_lossy().into_owned();
         edit.title = Some(after.title_of(&file_name).trim().to_owned());
         // The old source folder must not stay, so there always is a new one.
