@@ -15,7 +15,6 @@ pub mod derived;
 pub mod embed;
 pub mod error;
 pub mod event_type;
-pub mod feature;
 pub mod group;
 pub mod hash;
 pub mod id;

@@ -1,14 +1,16 @@
 //! The end of a draft, where its next piece goes. Workers write by this, and `apply` checks by it.
 
 use vs_core::{
-    feature::Feature,
     layout::Scheme,
     limit::PART_CHUNKS_MAX,
     manifest::{DRAFT_CODEC, Part, Track, TrackKind},
     running_hash::RunningHash,
 };
 
-use super::{command::piece::DraftPlace, kv::TableError, table::assets::AssetRecord, view::View};
+use super::{
+    command::piece::DraftPlace, kv::TableError, replay_rules::Rule, table::assets::AssetRecord,
+    view::View,
+};
 
 #[derive(Debug)]
 pub struct DraftEnd {
@@ -44,7 +46,7 @@ impl DraftEnd {
         // has the number of its last stripe.
         let needs_replicas = asset.scheme.is_erasure_coded()
             && writable == Scheme::REPLICATED
-            && view.upgrade()?.supports(Feature::NarrowStripes);
+            && view.follows(Rule::ReplicatedParts)?;
         let last_scheme =
             last.as_ref().map_or(asset.scheme, |part| part.scheme_within(asset.scheme));
         let scheme = if needs_replicas { writable } else { last_scheme };

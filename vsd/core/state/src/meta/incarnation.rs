@@ -7,10 +7,11 @@
 //! a command: it runs while the node is stopped. Indexes of the log continue; sent to other nodes,
 //! they also carry the incarnation ([`global_log_index`]).
 
-use vs_core::{feature::Feature, id::INCARNATION_BIT};
+use vs_core::id::INCARNATION_BIT;
 
 use super::{
     kv::{TableError, Txn},
+    replay_rules::Rule,
     table::{
         cluster::{Cluster, EndedIncarnations},
         counters::{self, Counter},
@@ -39,7 +40,7 @@ pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableEr
         return Err(TableError::Read("the state has no cluster".to_owned()));
     };
 
-    if View::new(txn).upgrade()?.supports(Feature::RecoveryNotes) {
+    if View::new(txn).follows(Rule::RecoveryNotes)? {
         note_lost_period(txn, wall_ms)?;
     }
 
@@ -47,7 +48,7 @@ pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableEr
     // and any later one.
     txn.put::<EndedIncarnations>(&cluster.incarnation, &counters::peek_next(txn, Counter::Asset)?);
     cluster.incarnation = cluster.incarnation.saturating_add(1);
-    cluster.recovered_ms = View::new(txn).upgrade()?.supports(Feature::Recovery).then_some(wall_ms);
+    cluster.recovered_ms = View::new(txn).follows(Rule::Recovery)?.then_some(wall_ms);
     txn.put::<Cluster>(&(), &cluster);
     for counter in ID_COUNTERS {
         counters::start_incarnation(txn, counter, cluster.incarnation)?;
@@ -73,7 +74,7 @@ pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableEr
         wall_ms,
         EventKind::IncarnationBegun { incarnation: cluster.incarnation },
     )?;
-    if View::new(txn).upgrade()?.supports(Feature::Events) {
+    if View::new(txn).follows(Rule::Events)? {
         journal::append_recovery(txn, cluster.incarnation, now, wall_ms)?;
     }
     Ok(cluster.incarnation.into())

@@ -98,6 +98,7 @@ pub(crate) mod fsck;
 pub(crate) mod incarnation;
 pub(crate) mod kv;
 pub(crate) mod layout_cache;
+mod replay_rules;
 pub mod table;
 pub mod table_def;
 #[cfg(test)]

@@ -3,7 +3,6 @@
 //! Invariant: a channel lists exactly those open streams that name it.
 
 use vs_core::{
-    feature::Feature,
     hash::Hash,
     id::{ChannelId, VideoId},
     limit::DESCRIPTION_CHARS_MAX,
@@ -19,6 +18,7 @@ use crate::meta::{
         channel::ChannelCommand,
         live::{ChatCommand, NewStream},
     },
+    replay_rules::Rule,
     table::{
         ChannelRecord, FolderRename, Grant, Reason, Response, Subject, VideoAccess,
         channels::{CHANNEL_NAME_CHARS_MAX, CHANNELS_MAX, Channels, RemovedChannels},
@@ -32,7 +32,7 @@ impl ApplyContext<'_, '_> {
         id: ChannelId,
         command: &ChannelCommand,
     ) -> ApplyResult {
-        self.view().upgrade()?.require(Feature::Channels).map_err(ApplyError::Rejected)?;
+        self.require_rule(Rule::Channels)?;
 
         match command {
             ChannelCommand::Add(channel) => self.channel_add(id, channel)?,

@@ -1,7 +1,6 @@
 //! Messages beside a video, and the rules that its owner sets for them.
 
 use vs_core::{
-    feature::Feature,
     id::VideoId,
     limit::{MESSAGE_CHARS_MAX, PAGE_ITEMS_MAX},
     media::kept_range::KeptRange,
@@ -10,6 +9,7 @@ use vs_core::{
 use super::context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject};
 use crate::meta::{
     command::live::ChatCommand,
+    replay_rules::Rule,
     table::{
         Reason, Response, Subject,
         chats::{
@@ -21,7 +21,7 @@ use crate::meta::{
 
 impl ApplyContext<'_, '_> {
     pub(super) fn chat_command(&mut self, video: VideoId, command: &ChatCommand) -> ApplyResult {
-        self.view().upgrade()?.require(Feature::Live).map_err(ApplyError::Rejected)?;
+        self.require_rule(Rule::Live)?;
         self.require_video(video)?;
         let mut chat = self.view().chat(video)?;
 

@@ -1,7 +1,6 @@
 //! The cluster itself: bootstrap, cluster time, the current layout and settings.
 
 use vs_core::{
-    feature::Feature,
     id::{ClusterId, Epoch, NodeId},
     layout::{DesiredState, Layout, LayoutNode},
     limit::SLOTS,
@@ -11,16 +10,19 @@ use super::{
     context::{ApplyContext, ApplyError, ApplyResult, reject},
     nodes::{check_dirs, check_node},
 };
-use crate::meta::table::{
-    clock::{Clocks, LeaderTerm},
-    cluster::{Cluster, ClusterRecord},
-    dirs::DirSpec,
-    events::EventKind,
-    layouts,
-    nodes::{NodeSpec, Role},
-    rejection::Reason,
-    response::Response,
-    settings::{SettingName, Settings},
+use crate::meta::{
+    replay_rules::Rule,
+    table::{
+        clock::{Clocks, LeaderTerm},
+        cluster::{Cluster, ClusterRecord},
+        dirs::DirSpec,
+        events::EventKind,
+        layouts,
+        nodes::{NodeSpec, Role},
+        rejection::Reason,
+        response::Response,
+        settings::{SettingName, Settings},
+    },
 };
 
 impl ApplyContext<'_, '_> {
@@ -68,7 +70,7 @@ impl ApplyContext<'_, '_> {
 
     pub(crate) fn tick(&mut self, term: LeaderTerm, elapsed_ms: u64) -> ApplyResult {
         let before = self.view().clock()?;
-        let clock = if self.view().upgrade()?.supports(Feature::LongTicks) {
+        let clock = if self.view().follows(Rule::LongTicks)? {
             before.after_long_tick(term, elapsed_ms, self.wall_ms)
         } else {
             before.after_tick(term, elapsed_ms)

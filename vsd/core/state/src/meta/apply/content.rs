@@ -4,7 +4,6 @@
 //! - Nothing is lost: the former content is in the trash afterwards, with all its details and messages.
 //! - Nothing leads from the id of the video, and so from its links, to the former content.
 
-use vs_core::feature::Feature;
 use vs_library::naming::VideoFacts;
 
 use super::{
@@ -13,6 +12,7 @@ use super::{
 };
 use crate::meta::{
     command::library::ContentReplacement,
+    replay_rules::Rule,
     table::{
         EventKind, IngestStatus, Reason, Response, Subject, VideoRecord,
         streams::{StreamRecord, Streams},
@@ -23,7 +23,7 @@ use crate::meta::{
 
 impl ApplyContext<'_, '_> {
     pub(super) fn replace_content(&mut self, new: &ContentReplacement) -> ApplyResult {
-        self.view().upgrade()?.require(Feature::Channels).map_err(ApplyError::Rejected)?;
+        self.require_rule(Rule::Channels)?;
         let before = self.require_video(new.video)?;
 
         // A retry finds the former content in its place already.

@@ -2,7 +2,6 @@
 
 use vs_core::{
     error::ErrorCode,
-    feature::Feature,
     hash::Hash,
     id::{AssetId, VideoId},
     limit::TAGS_MAX,
@@ -10,15 +9,18 @@ use vs_core::{
 use vs_library::{folder::FOLDER_TAG, naming::VideoFacts};
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
-use crate::meta::table::{
-    accounts::AccountRole,
-    assets::AssetRecord,
-    events::EventKind,
-    rejection::{Reason, Rejection},
-    response::Response,
-    uploads::{OnDuplicate, RepairOutcome, UploadEnd, UploadRecord},
-    verdict::Placed,
-    videos::{self, UploadedAgain, VideoRecord},
+use crate::meta::{
+    replay_rules::Rule,
+    table::{
+        accounts::AccountRole,
+        assets::AssetRecord,
+        events::EventKind,
+        rejection::{Reason, Rejection},
+        response::Response,
+        uploads::{OnDuplicate, RepairOutcome, UploadEnd, UploadRecord},
+        verdict::Placed,
+        videos::{self, UploadedAgain, VideoRecord},
+    },
 };
 
 /// The most videos that can share an asset. It is limited because one command has to move all of
@@ -117,7 +119,7 @@ impl ApplyContext<'_, '_> {
             },
             (OnDuplicate::New, _) | (_, None) => {
                 self.list_video(&upload, duplicate.asset)?;
-                upload.has_added_duplicate = self.view().upgrade()?.supports(Feature::Groups);
+                upload.has_added_duplicate = self.view().follows(Rule::AddedDuplicates)?;
                 UploadEnd::Duplicate { restored: false }
             }
             (OnDuplicate::Skip | OnDuplicate::Leave | OnDuplicate::Show, Some(video)) => {
@@ -152,7 +154,7 @@ impl ApplyContext<'_, '_> {
 
         // The video to answer with is chosen first, while the old asset still has its videos.
         let video = self.video_of_asset(replaced.id, upload)?;
-        if self.view().upgrade()?.supports(Feature::Recovery) {
+        if self.view().follows(Rule::Recovery)? {
             if self.would_lose_tracks(upload, &replaced, asset, content)?
                 || self.is_in_doubt_for_others(upload, &replaced)?
             {
@@ -232,7 +234,7 @@ impl ApplyContext<'_, '_> {
             self.viewers_set(id, upload.access.viewers.as_ref())?;
         }
 
-        if !self.view().upgrade()?.supports(Feature::MediaDetails) {
+        if !self.view().follows(Rule::MediaDetails)? {
             return Ok(was_trashed);
         }
         self.txn.put::<UploadedAgain>(&(), &id);
@@ -241,7 +243,7 @@ impl ApplyContext<'_, '_> {
             // Its folder may have viewers, so it comes back to where it was.
             let mut new_tags = upload.tags.clone();
             if let Some(folder) = video.tags.get(FOLDER_TAG)
-                && self.view().upgrade()?.supports(Feature::Library)
+                && self.view().follows(Rule::Library)?
             {
                 new_tags.retain(|key, _| key != FOLDER_TAG);
                 new_tags = new_tags.into_iter().take(TAGS_MAX - 1).collect();
@@ -272,7 +274,7 @@ impl ApplyContext<'_, '_> {
     /// Points all videos of one asset to another.
     fn move_videos(&mut self, old: &AssetRecord, new: &AssetRecord) -> Result<(), ApplyError> {
         // A repair is no edit. A restore tells by the revision whether a backup has newer details.
-        let counts_as_edit = !self.view().upgrade()?.supports(Feature::Recovery);
+        let counts_as_edit = !self.view().follows(Rule::Recovery)?;
 
         for mut video in self.view().videos_of(old.id, VIDEOS_PER_ASSET_MAX)? {
             video.asset = new.id;
@@ -313,7 +315,7 @@ impl ApplyContext<'_, '_> {
         let mut video = VideoRecord {
             asset,
             created_ms: self.wall_ms,
-            listed_index: self.view().upgrade()?.supports(Feature::AgeIndex).then_some(self.index),
+            listed_index: self.view().follows(Rule::AgeIndex)?.then_some(self.index),
             ..upload.to_video()
         };
         if let Some(confinement) = &upload.listing.confinement {

@@ -4,10 +4,7 @@
 //! Each step depends only on cluster time and the state, so an extra step does no harm.
 
 use uuid::Uuid;
-use vs_core::{
-    feature::Feature,
-    id::{AssetId, UploadId, VideoId},
-};
+use vs_core::id::{AssetId, UploadId, VideoId};
 
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult},
@@ -17,6 +14,7 @@ use super::{
 };
 use crate::meta::{
     kv::{KvStore, TableError},
+    replay_rules::Rule,
     table::{
         aging::{self, ExpiryKind},
         assets::{AssetRecord, AssetState, Assets, Cleanup, CleanupCursor, Dedup, dedup_key},
@@ -301,7 +299,7 @@ impl ApplyContext<'_, '_> {
     fn delete_unused_index_page(&mut self, asset: &AssetRecord) -> Result<bool, ApplyError> {
         if !asset.is_finished()
             || asset.pending.is_some()
-            || !self.view().upgrade()?.supports(Feature::TrackChanges)
+            || !self.view().follows(Rule::TrackChanges)?
         {
             return Ok(false);
         }

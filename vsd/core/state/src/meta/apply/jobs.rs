@@ -1,7 +1,6 @@
 //! Job records: progress reported by the leader, and pause, resume, cancel and retry by operators.
 
 use vs_core::{
-    feature::Feature,
     id::{AssetId, JobId, NodeId},
     layout::DesiredState,
 };
@@ -9,6 +8,7 @@ use vs_core::{
 use super::context::{ApplyContext, ApplyError, ApplyResult, check_text, reject};
 use crate::meta::{
     command::JobAction,
+    replay_rules::Rule,
     table::{
         assets::{AssetRecord, AssetState, Assets},
         clock::{ClusterTime, LeaderTerm},
@@ -276,7 +276,7 @@ impl ApplyContext<'_, '_> {
     fn prune_ended_jobs(&mut self, just_ended: JobId) -> Result<(), ApplyError> {
         let mut over: Vec<_> =
             self.all_jobs()?.into_iter().filter(|job| job.state.is_over()).collect();
-        if self.view().upgrade()?.supports(Feature::TrackChanges) {
+        if self.view().follows(Rule::TrackChanges)? {
             // The jobs that ended last are kept, not those with the highest ids. Somebody may be
             // waiting for a long job that has ended after many short ones.
             // Probes that went well go first, because a library has one for each video.

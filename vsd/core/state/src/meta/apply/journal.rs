@@ -1,14 +1,15 @@
 //! Writes events to the journal, and deletes those that are past retention.
 
-use vs_core::{event_type::EventType, feature::Feature};
+use vs_core::event_type::EventType;
 
 use super::{
     changes::reports_of,
-    context::{ApplyContext, ApplyError, ApplyResult},
+    context::{ApplyContext, ApplyResult},
 };
 use crate::meta::{
     command::events::EventsCommand,
     kv::TableError,
+    replay_rules::Rule,
     table::{
         alarms::{Alarm, Alarms},
         journal::{self, About, Bounds, Journal, JournalEntry, Report, StreamPosition},
@@ -23,7 +24,7 @@ impl ApplyContext<'_, '_> {
     /// Adds an event for each change that this command has made (EVT-1).
     pub(super) fn record_changes(&mut self) -> Result<(), TableError> {
         let reports = reports_of(self.txn)?;
-        if reports.is_empty() || !self.view().upgrade()?.supports(Feature::Events) {
+        if reports.is_empty() || !self.view().follows(Rule::Events)? {
             return Ok(());
         }
         journal::append(self.txn, self.now, self.wall_ms, reports)
@@ -38,7 +39,7 @@ impl ApplyContext<'_, '_> {
     pub(super) fn events_command(&mut self, command: &EventsCommand) -> ApplyResult {
         use EventsCommand::*;
 
-        self.view().upgrade()?.require(Feature::Events).map_err(ApplyError::Rejected)?;
+        self.require_rule(Rule::Events)?;
         match command {
             SinkAdd { spec, is_paused } => self.sink_add(spec, *is_paused)?,
             SinkSet { spec } => self.sink_set(spec)?,

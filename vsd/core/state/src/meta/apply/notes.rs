@@ -1,12 +1,15 @@
 //! Notes from operators: nodes that are hidden from lists, the last backup, and snapshots.
 
-use vs_core::{feature::Feature, id::NodeId};
+use vs_core::id::NodeId;
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, check_text, reject};
-use crate::meta::table::{
-    notes::{KNOWN_BACKUPS_MAX, KnownBackup, Notes, OperatorNotes, PLACE_CHARS_MAX},
-    rejection::{Reason, Subject},
-    response::Response,
+use crate::meta::{
+    replay_rules::Rule,
+    table::{
+        notes::{KNOWN_BACKUPS_MAX, KnownBackup, Notes, OperatorNotes, PLACE_CHARS_MAX},
+        rejection::{Reason, Subject},
+        response::Response,
+    },
 };
 
 impl ApplyContext<'_, '_> {
@@ -56,7 +59,7 @@ impl ApplyContext<'_, '_> {
 
     /// Remembers how wide the current layout is, before another takes its place.
     pub(super) fn note_layout_width(&mut self) -> Result<(), ApplyError> {
-        if !self.view().upgrade()?.supports(Feature::Recovery) {
+        if !self.view().follows(Rule::Recovery)? {
             return Ok(());
         }
 
@@ -70,9 +73,7 @@ impl ApplyContext<'_, '_> {
 
     /// Expects one node less after a deliberate removal. An earlier loss still counts.
     pub(super) fn note_planned_removal(&mut self) -> Result<(), ApplyError> {
-        if self.view().upgrade()?.supports(Feature::AcceptedSizes)
-            && self.view().has_unaccepted_loss()?
-        {
+        if self.view().follows(Rule::AcceptedSizes)? && self.view().has_unaccepted_loss()? {
             let mut notes = self.view().notes()?;
             notes.widest_layout -= 1;
             self.txn.put::<Notes>(&(), &notes);
@@ -91,7 +92,7 @@ impl ApplyContext<'_, '_> {
         let mut notes = self.view().notes()?;
         // If another original has shrunk meanwhile, the snapshot is out of date already.
         notes.shrunk_ms.take_if(|last| *last == shrunk_ms);
-        if self.view().upgrade()?.supports(Feature::RecoveryNotes) {
+        if self.view().follows(Rule::RecoveryNotes)? {
             notes.snapshot_ms = Some(self.wall_ms);
         }
         self.txn.put::<Notes>(&(), &notes);

@@ -1,17 +1,19 @@
 //! Records what reads have found out about the chunks of an asset: in its tier, and on the nodes.
 
 use vs_core::{
-    feature::Feature,
     id::{AssetId, Version},
     limit::PAGE_ITEMS_MAX,
     manifest::{ObjectId, Track},
 };
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, check_count};
-use crate::meta::table::{
-    AssetRecord, EventKind, Response, Subject,
-    assets::Assets,
-    tiers::{LossCause, ObjectHistory},
+use crate::meta::{
+    replay_rules::Rule,
+    table::{
+        AssetRecord, EventKind, Response, Subject,
+        assets::Assets,
+        tiers::{LossCause, ObjectHistory},
+    },
 };
 
 impl ApplyContext<'_, '_> {
@@ -73,7 +75,7 @@ impl ApplyContext<'_, '_> {
         tracks: &[Track],
     ) -> Result<ObjectHistory, ApplyError> {
         let tier = tracks.iter().find_map(Track::tier);
-        if tier.is_none() || !self.view().upgrade()?.supports(Feature::Recovery) {
+        if tier.is_none() || !self.view().follows(Rule::Recovery)? {
             return Ok(ObjectHistory::default());
         }
 

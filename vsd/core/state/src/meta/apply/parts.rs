@@ -2,7 +2,6 @@
 
 use vs_core::{
     codec,
-    feature::Feature,
     hash::{Hash, Hasher},
     id::{AssetId, Ballot, Version},
     layout::Scheme,
@@ -15,11 +14,14 @@ use super::{
     context::{ApplyContext, ApplyError, ApplyResult, check_text, reject},
     uploads::check_ballot,
 };
-use crate::meta::table::{
-    assets::{AssetRecord, AssetState, IngestStatus},
-    parts::{IndexPages, PartBytes, Parts, is_track_name},
-    rejection::{Reason, Subject},
-    response::Response,
+use crate::meta::{
+    replay_rules::Rule,
+    table::{
+        assets::{AssetRecord, AssetState, IngestStatus},
+        parts::{IndexPages, PartBytes, Parts, is_track_name},
+        rejection::{Reason, Subject},
+        response::Response,
+    },
 };
 
 /// Most parts of a track: at 256 KiB each they name some ten million chunks.
@@ -152,7 +154,7 @@ impl ApplyContext<'_, '_> {
     ) -> Result<TrackTotals, ApplyError> {
         // A track is coded or replicated as a whole. Only a draft grows over time, and so may be both.
         let may_be_replicated = (track.parity_bytes == 0 || track.is_draft())
-            && self.view().upgrade()?.supports(Feature::NarrowStripes);
+            && self.view().follows(Rule::ReplicatedParts)?;
 
         let mut sum = TrackTotals { bytes: count(track.init.len()), ..TrackTotals::default() };
         for (no, named) in (0..).zip(&track.parts) {

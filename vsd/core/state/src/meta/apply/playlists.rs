@@ -7,7 +7,6 @@
 use std::collections::BTreeSet;
 
 use vs_core::{
-    feature::Feature,
     id::{AccountId, PlaylistId, VideoId},
     limit::{PAGE_ITEMS_MAX, PLAYLIST_NAME_CHARS_MAX, PLAYLIST_VIDEOS_MAX},
 };
@@ -15,6 +14,7 @@ use vs_core::{
 use super::context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject};
 use crate::meta::{
     command::playlist::PlaylistCommand,
+    replay_rules::Rule,
     table::{
         FolderRename, Grant, PlaylistKind, PlaylistRecord, Reason, Response, Subject, ViewerId,
         playlists::{
@@ -33,7 +33,7 @@ impl ApplyContext<'_, '_> {
         id: PlaylistId,
         command: &PlaylistCommand,
     ) -> ApplyResult {
-        self.view().upgrade()?.require(Feature::Playlists).map_err(ApplyError::Rejected)?;
+        self.require_rule(Rule::Playlists)?;
 
         match command {
             PlaylistCommand::Create(_) if self.view().playlist(id)?.is_some() => {}

@@ -5,6 +5,7 @@ use vs_core::{
     hash::Hash,
     id::{Ballot, UploadId, VideoId},
     layout::Scheme,
+    limit::TRACKS_MAX,
     limit::{CAPTION_CHARS_MAX, CHAPTERS_MAX},
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
 };
@@ -13,19 +14,25 @@ use super::{
     context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},
     derived::check_self_contained,
 };
-use crate::meta::table::{
-    assets::{
-        AssetRecord, AssetState, Assets, Cleanup, CleanupCursor, Dedup, IngestStatus,
-        SOURCE_STREAMS_MAX, SourceInfo, dedup_key,
+use crate::meta::{
+    replay_rules::Rule,
+    table::{
+        assets::{
+            AssetRecord, AssetState, Assets, Cleanup, CleanupCursor, Dedup, IngestStatus,
+            SOURCE_STREAMS_MAX, SourceInfo, dedup_key,
+        },
+        events::EventKind,
+        rejection::{Reason, Subject},
+        response::Response,
+        uploads::{REASON_CHARS_MAX, UploadEnd, UploadPhase, UploadRecord, Uploads},
     },
-    events::EventKind,
-    rejection::{Reason, Subject},
-    response::Response,
-    uploads::{REASON_CHARS_MAX, UploadEnd, UploadPhase, UploadRecord, Uploads},
 };
 
 /// Longest text in a description of the source, in characters.
 pub const SOURCE_TEXT_CHARS_MAX: usize = 500;
+
+/// Most tracks of an asset before version 5.
+const EARLIER_TRACKS_MAX: usize = 64;
 
 impl ApplyContext<'_, '_> {
     /// Makes the asset live and lists its video, now that the original is stored. If the library
@@ -273,7 +280,7 @@ impl ApplyContext<'_, '_> {
         check_count(
             Subject::Tracks,
             asset.tracks.len().saturating_add(tracks.len()),
-            self.view().upgrade()?.tracks_max(),
+            if self.view().follows(Rule::MediaDetails)? { TRACKS_MAX } else { EARLIER_TRACKS_MAX },
         )?;
 
         for (i, track) in tracks.iter().enumerate() {

@@ -1,12 +1,12 @@
 //! Remembers where purged videos were downloaded from.
 
-use vs_core::{
-    feature::Feature,
-    limit::{PAGE_ITEMS_MAX, TAG_CHARS_MAX},
-};
+use vs_core::limit::{PAGE_ITEMS_MAX, TAG_CHARS_MAX};
 
 use super::context::{ApplyContext, ApplyError, check_count, check_text};
-use crate::meta::table::{Directory, PurgedSource, Subject, VideoRecord, sources::PurgedSources};
+use crate::meta::{
+    replay_rules::Rule,
+    table::{Directory, PurgedSource, Subject, VideoRecord, sources::PurgedSources},
+};
 
 /// Two tags, and the space between them.
 const SOURCE_CHARS_MAX: usize = 2 * TAG_CHARS_MAX + 1;
@@ -15,7 +15,7 @@ impl ApplyContext<'_, '_> {
     pub(super) fn remember_source(&mut self, purged: &VideoRecord) -> Result<(), ApplyError> {
         let view = self.view();
         if let Some(mut source) = PurgedSource::of(purged)
-            && view.upgrade()?.supports(Feature::Playlists)
+            && view.follows(Rule::Playlists)?
         {
             // The row keeps its path when the folder is renamed, so it cannot count on the folder's viewers.
             source.access.viewers = view.folder_rules()?.viewers(
@@ -33,7 +33,7 @@ impl ApplyContext<'_, '_> {
         &mut self,
         sources: &[PurgedSource],
     ) -> Result<(), ApplyError> {
-        self.view().upgrade()?.require(Feature::Playlists).map_err(ApplyError::Rejected)?;
+        self.require_rule(Rule::Playlists)?;
         check_count(Subject::Videos, sources.len(), PAGE_ITEMS_MAX as usize)?;
 
         for source in sources {

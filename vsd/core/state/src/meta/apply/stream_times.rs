@@ -1,12 +1,15 @@
 //! The start of a stream, its breaks, and the most viewers that it has had.
 
-use vs_core::{feature::Feature, id::VideoId};
+use vs_core::id::VideoId;
 
 use super::context::{ApplyContext, ApplyError, reject};
-use crate::meta::table::{
-    Reason, SettingName,
-    streams::{BREAK_MS_MAX, Break, OPEN_BREAK_MS, StreamRecord, Streams},
-    videos,
+use crate::meta::{
+    replay_rules::Rule,
+    table::{
+        Reason, SettingName,
+        streams::{BREAK_MS_MAX, Break, OPEN_BREAK_MS, StreamRecord, Streams},
+        videos,
+    },
 };
 
 const BREAK_MS_MIN: u64 = 1_000;
@@ -43,8 +46,8 @@ impl ApplyContext<'_, '_> {
         }
 
         // Frames that were sent before the break may be recorded after it, and must not end it.
-        let awaits_take = stream.running_take().is_none()
-            && self.view().upgrade()?.supports(Feature::LastingBreaks);
+        let awaits_take =
+            stream.running_take().is_none() && self.view().follows(Rule::LastingBreaks)?;
         stream.called_break = Some(Break {
             outlasts: if awaits_take { stream.ballot() } else { None },
             until: self.now.plus_ms(length_ms.unwrap_or(OPEN_BREAK_MS)),

@@ -2,7 +2,6 @@
 
 use uuid::Uuid;
 use vs_core::{
-    feature::Feature,
     hash::Hash,
     id::{AssetId, Ballot, NodeId, UploadId, VideoId},
     limit::DESCRIPTION_CHARS_MAX,
@@ -16,6 +15,7 @@ use super::{
 };
 use crate::meta::{
     command::live::{NewStream, StreamCommand},
+    replay_rules::Rule,
     table::{
         AssetRecord, AssetState, EventKind, IngestStatus, Reason, Response, Subject, VideoAccess,
         VideoRecord,
@@ -41,7 +41,7 @@ impl ApplyContext<'_, '_> {
     ) -> ApplyResult {
         use StreamCommand::*;
 
-        self.view().upgrade()?.require(Feature::Live).map_err(ApplyError::Rejected)?;
+        self.require_rule(Rule::Live)?;
         match command {
             Create(new) => self.stream_create(video, new)?,
             SetKey { key } => {

@@ -5,7 +5,6 @@
 use vs_core::{
     bucket::BucketSpec,
     event_type::EventType,
-    feature::Feature,
     id::{AssetId, TierId},
     layout::Scheme,
 };
@@ -16,6 +15,7 @@ use super::{
 };
 use crate::meta::{
     command::tier::TierCommand,
+    replay_rules::Rule,
     table::{
         AssetRecord, Reason, Redundancy, Response, Subject,
         accounts::NAME_CHARS_MAX,
@@ -33,7 +33,7 @@ impl ApplyContext<'_, '_> {
     pub(super) fn tier_command(&mut self, command: &TierCommand) -> ApplyResult {
         use TierCommand::*;
 
-        self.view().upgrade()?.require(Feature::Tiers).map_err(ApplyError::Rejected)?;
+        self.require_rule(Rule::Tiers)?;
         if let Trouble { term, .. } | Assign { term, .. } | BackupEnded { term, .. } = command {
             self.check_term(*term)?;
         }

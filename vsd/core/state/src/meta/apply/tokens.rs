@@ -1,14 +1,17 @@
 //! Tokens. Invariant: a repeated command does not bring a revoked token back.
 
 use uuid::Uuid;
-use vs_core::{feature::Feature, hash::Hash, id::AccountId, limit::TITLE_CHARS_MAX};
+use vs_core::{hash::Hash, id::AccountId, limit::TITLE_CHARS_MAX};
 
 use super::context::{ApplyContext, ApplyError, check_count, check_text, reject};
-use crate::meta::table::{
-    rejection::{Reason, Subject},
-    tokens::{
-        ACCOUNT_TOKENS_MAX, ENDED_KEEP_MS, Grant, TOKENS_MAX, TokenRecord, Tokens,
-        WRONG_PINS_PER_HOUR,
+use crate::meta::{
+    replay_rules::Rule,
+    table::{
+        rejection::{Reason, Subject},
+        tokens::{
+            ACCOUNT_TOKENS_MAX, ENDED_KEEP_MS, Grant, TOKENS_MAX, TokenRecord, Tokens,
+            WRONG_PINS_PER_HOUR,
+        },
     },
 };
 
@@ -58,7 +61,7 @@ impl ApplyContext<'_, '_> {
         }
 
         // Single sign-on leaves a session for each person and day, which could fill the table.
-        if tokens.len() >= TOKENS_MAX && self.view().upgrade()?.supports(Feature::TokenEviction) {
+        if tokens.len() >= TOKENS_MAX && self.view().follows(Rule::TokenEviction)? {
             let ended = tokens
                 .iter()
                 .enumerate()

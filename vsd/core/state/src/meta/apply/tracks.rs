@@ -11,7 +11,6 @@
 //! - An asset with a pending version cannot move, so an encoding gives way when its asset should.
 
 use vs_core::{
-    feature::Feature,
     id::{AssetId, JobId, NodeId, Version},
     limit::TRACKS_MAX,
     manifest::{Track, TrackKind},
@@ -29,6 +28,7 @@ use super::{
     parts::check_details,
 };
 use crate::meta::{
+    replay_rules::Rule,
     table::{
         assets::{AssetRecord, Assets, Cleanup, CleanupCursor, PendingVersion, TrackLease},
         jobs::{JOB_TEXT_CHARS_MAX, JOBS_OPEN_MAX, JobKind, JobNote, JobRecord, JobState},
@@ -203,7 +203,7 @@ impl ApplyContext<'_, '_> {
         // A new picture takes the place of the old one in one step, so a failure leaves the old one.
         if track.kind == TrackKind::Poster
             && !asset.is_source(&track.name)
-            && self.view().upgrade()?.supports(Feature::Events)
+            && self.view().follows(Rule::Events)?
         {
             asset.tracks.retain(|old| old.kind != TrackKind::Poster || old.name != track.name);
         }
@@ -227,7 +227,7 @@ impl ApplyContext<'_, '_> {
         // This stores the asset with its new track.
         self.drop_pending(asset)?;
 
-        if self.view().upgrade()?.supports(Feature::SettledDraftJobs) {
+        if self.view().follows(Rule::SettledDraftJobs)? {
             self.settle_draft_jobs(id, &track.name)?;
         }
         self.record_misplaced_of(id, version, track)?;
@@ -427,7 +427,7 @@ impl ApplyContext<'_, '_> {
 
     /// The asset, if tracks can be added to it or removed from it.
     pub(super) fn require_changeable_asset(&self, id: AssetId) -> Result<AssetRecord, ApplyError> {
-        if !self.view().upgrade()?.supports(Feature::TrackChanges) {
+        if !self.view().follows(Rule::TrackChanges)? {
             return reject(Reason::UpgradeUnfinished);
         }
         let asset = self.require_live_asset(id)?;

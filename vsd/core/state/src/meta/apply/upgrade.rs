@@ -3,21 +3,23 @@
 use std::collections::BTreeSet;
 
 use vs_core::{
-    feature::Feature,
     id::{JobId, NodeId},
     limit::PAGE_ITEMS_MAX,
 };
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
-use crate::meta::table::{
-    counters::{self, Counter},
-    jobs::{JobKind, JobNote, JobRecord, JobState},
-    journal,
-    nodes::{self, NodeSpec},
-    rejection::Reason,
-    response::Response,
-    upgrade::{Upgrade, UpgradeRecord},
-    videos,
+use crate::meta::{
+    replay_rules::Rule,
+    table::{
+        counters::{self, Counter},
+        jobs::{JobKind, JobNote, JobRecord, JobState},
+        journal,
+        nodes::{self, NodeSpec},
+        rejection::Reason,
+        response::Response,
+        upgrade::{Upgrade, UpgradeRecord},
+        videos,
+    },
 };
 
 impl ApplyContext<'_, '_> {
@@ -34,7 +36,7 @@ impl ApplyContext<'_, '_> {
     ) -> ApplyResult {
         self.check_nodes_apply(version, skipped)?;
 
-        let has_stored_originals = !self.view().upgrade()?.supports(Feature::DerivedOriginals)
+        let has_stored_originals = !self.view().follows(Rule::DerivedOriginals)?
             && !self.view().assets(None, 1)?.is_empty();
         if has_stored_originals {
             self.open_paused_shrink_job()?;
@@ -68,13 +70,14 @@ impl ApplyContext<'_, '_> {
         let before = self.view().upgrade()?;
         let mut record =
             UpgradeRecord { version: version.max(before.version), indexed_until: None, ..before };
-        if record.supports(Feature::DailyViews) {
+        if Rule::DailyViews.holds_in(&record) {
             record.daily_views_since.get_or_insert(self.now);
         }
 
         // Each command indexes one page of the existing videos. After a full page there may be
         // more.
-        if record.supports(Feature::AgeIndex) && !before.has_age_index() {
+        let had_age_index = Rule::AgeIndex.holds_in(&before) && before.indexed_until.is_none();
+        if Rule::AgeIndex.holds_in(&record) && !had_age_index {
             let page = self.view().videos(before.indexed_until, PAGE_ITEMS_MAX)?;
             for video in &page {
                 videos::add_to_v4_indexes(self.txn, video);
@@ -84,13 +87,19 @@ impl ApplyContext<'_, '_> {
 
         // The cluster may have had a stream before it was recovered from an older snapshot.
         let incarnation = self.view().cluster()?.map_or(0, |cluster| cluster.incarnation);
-        if record.supports(Feature::Events) && !before.supports(Feature::Events) && incarnation > 0
-        {
+        if Rule::Events.holds_in(&record) && !Rule::Events.holds_in(&before) && incarnation > 0 {
             journal::append_recovery(self.txn, incarnation, self.now, self.wall_ms)?;
         }
 
         self.txn.put::<Upgrade>(&(), &record);
         Ok(Response::Done)
+    }
+
+    /// Rejects a command that an old log had before its rule held.
+    pub(super) fn require_rule(&self, rule: Rule) -> Result<(), ApplyError> {
+        let has = self.view().upgrade()?.version;
+        let needed = rule.since();
+        if has < needed { reject(Reason::VersionNotRaised { has, needed }) } else { Ok(()) }
     }
 
     /// Rejects a node that cannot apply what the log may hold.

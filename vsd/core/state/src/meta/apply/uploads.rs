@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use vs_core::{
     error::ErrorCode,
-    feature::Feature,
     hash::Hash,
     id::{AssetId, Ballot, Epoch, NodeId, UploadId, Version},
     layout::Scheme,
@@ -19,6 +18,7 @@ use super::{
 };
 use crate::meta::{
     command::UploadBegin,
+    replay_rules::Rule,
     table::{
         aging::{self, ExpiryKind},
         assets::{AssetRecord, AssetState, Assets, IngestStatus},
@@ -87,7 +87,7 @@ impl ApplyContext<'_, '_> {
         };
         self.require_registered_node(begin.node)?;
 
-        let has_dates = self.view().upgrade()?.supports(Feature::MediaDetails);
+        let has_dates = self.view().follows(Rule::MediaDetails)?;
         let mut options = begin.options.clone();
         options.renditions.sort();
         options.renditions.dedup();

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use vs_core::{
-    feature::Feature,
     id::{AccountId, VideoId},
     limit::{DESCRIPTION_CHARS_MAX, PAGE_ITEMS_MAX},
 };
@@ -15,6 +14,7 @@ use super::{
 };
 use crate::meta::{
     command::library::DateChange,
+    replay_rules::Rule,
     table::{
         SettingName,
         accounts::Principals,
@@ -65,7 +65,7 @@ impl ApplyContext<'_, '_> {
             check_facts(facts)?;
             video.facts = facts.clone().or(video.facts);
         }
-        if video.folder() != before.folder() && self.view().upgrade()?.supports(Feature::Library) {
+        if video.folder() != before.folder() && self.view().follows(Rule::Library)? {
             video.facts.remember_folder(before.folder());
         }
 
@@ -246,8 +246,8 @@ impl ApplyContext<'_, '_> {
             usize::try_from(PAGE_ITEMS_MAX).unwrap_or(usize::MAX),
         )?;
 
-        let upgrade = self.view().upgrade()?;
-        let viewed_ms = upgrade.supports(Feature::TrackChanges).then_some(self.wall_ms);
+        let counts_days = self.view().follows(Rule::DailyViews)?;
+        let viewed_ms = self.view().follows(Rule::TrackChanges)?.then_some(self.wall_ms);
         for (id, count) in counts {
             if let Some(mut video) = self.view().video(*id)? {
                 video.views = video.views.saturating_add(*count);
@@ -255,7 +255,7 @@ impl ApplyContext<'_, '_> {
                 // Views change neither the revision nor an index, so the record is stored directly.
                 self.txn.put::<Videos>(id, &video);
 
-                if upgrade.supports(Feature::DailyViews) {
+                if counts_days {
                     self.count_today(*id, DailyViews { views: *count, ..DailyViews::default() })?;
                 }
             }

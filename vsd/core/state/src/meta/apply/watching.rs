@@ -1,13 +1,12 @@
 //! Positions, languages and skips of viewers. They are no events, and change no revision.
 
-use vs_core::{
-    feature::Feature, id::VideoId, limit::CAPTION_CHARS_MAX, media::kept_range::KeptRange,
-};
+use vs_core::{id::VideoId, limit::CAPTION_CHARS_MAX, media::kept_range::KeptRange};
 use vs_library::{marks::Skips, watching::Languages};
 
 use super::context::{ApplyContext, ApplyError, check_count, check_text, reject};
 use crate::meta::{
     kv::KvStore,
+    replay_rules::Rule,
     table::{
         rejection::{Reason, Subject},
         videos::Videos,
@@ -64,7 +63,7 @@ impl ApplyContext<'_, '_> {
     }
 
     pub(super) fn skips_set(&mut self, viewer: ViewerId, skips: &Skips) -> Result<(), ApplyError> {
-        self.view().upgrade()?.require(Feature::Playlists).map_err(ApplyError::Rejected)?;
+        self.require_rule(Rule::Playlists)?;
         if !self.has_viewer(viewer)? {
             return reject(Reason::NoAccount);
         }
@@ -100,8 +99,7 @@ impl ApplyContext<'_, '_> {
 
     /// Removes the positions, the preferences and the personal playlists of an account that is removed.
     pub(super) fn forget_viewer(&mut self, viewer: ViewerId) -> Result<(), ApplyError> {
-        // An older node deletes nothing, and all nodes have to write the same (CON-2).
-        if !self.view().upgrade()?.supports(Feature::Library) {
+        if !self.view().follows(Rule::Library)? {
             return Ok(());
         }
 
@@ -111,7 +109,7 @@ impl ApplyContext<'_, '_> {
         }
         self.txn.delete::<ViewerLanguages>(&viewer);
 
-        if self.view().upgrade()?.supports(Feature::Playlists) {
+        if self.view().follows(Rule::Playlists)? {
             self.txn.delete::<ViewerSkips>(&viewer);
             self.delete_personal_playlists(viewer)?;
         }

@@ -13,7 +13,6 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
-    feature::Feature,
     hash::Hash,
     id::{AssetId, Ballot, Epoch, JobId, NodeId, TierId, UploadId, Version, VideoId},
     layout::Scheme,
@@ -32,6 +31,7 @@ use super::{
     uploads::{Redundancy, TrackOptions, UploadRecord},
 };
 use crate::meta::{
+    replay_rules::Rule,
     table_def::{TableDef, ids, load},
     view::{Read, View, clamped},
 };
@@ -640,7 +640,7 @@ impl View<'_> {
     /// Whether an upload of the same file may end with this asset, and drop its own bytes. It may
     /// not while there is reason to doubt that the asset can be read.
     pub fn is_reusable(&self, asset: &AssetRecord) -> Read<bool> {
-        let is_doubted = self.upgrade()?.supports(Feature::Recovery) && self.is_in_doubt(asset)?;
+        let is_doubted = self.follows(Rule::Recovery)? && self.is_in_doubt(asset)?;
         Ok(asset.is_served() && !is_doubted)
     }
 

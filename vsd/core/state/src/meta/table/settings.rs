@@ -4,11 +4,12 @@
 use std::{fmt, str::FromStr};
 
 use serde::{Deserialize, Serialize};
-use vs_core::{feature::Feature, layout::Scheme, limit::SLOT_NODES_MAX};
+use vs_core::{layout::Scheme, limit::SLOT_NODES_MAX};
 
 use super::daily_views::DAYS_KEPT;
 use crate::meta::{
     kv::{KvStore, TableError},
+    replay_rules::Rule,
     table_def::{TableDef, load},
     view::{Read, View},
 };
@@ -222,8 +223,7 @@ impl View<'_> {
     /// The value that a setting has while it is not set. `apply` reads settings, so a default changes
     /// only with the cluster's version (CON-2).
     pub fn default_of(&self, name: SettingName) -> Read<u64> {
-        let has_earlier_grace =
-            name == SettingName::LiveGrace && !self.upgrade()?.supports(Feature::Channels);
+        let has_earlier_grace = name == SettingName::LiveGrace && !self.follows(Rule::Channels)?;
         Ok(if has_earlier_grace { EARLIER_LIVE_GRACE } else { name.default_value() })
     }
 

@@ -2,16 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
-    feature::Feature,
     id::VideoId,
-    limit::TRACKS_MAX,
     version::{COMMAND_VERSION, PREVIOUS_VERSION},
 };
 
-use super::{
-    clock::ClusterTime,
-    rejection::{Reason, Rejection},
-};
+use super::clock::ClusterTime;
 use crate::meta::{
     table_def::{TableDef, load},
     view::{Read, View},
@@ -19,8 +14,6 @@ use crate::meta::{
 
 /// The version of a state that no command has raised, and of builds that announce none.
 pub(crate) const FIRST_VERSION: u32 = 3;
-/// Most tracks of an asset before version 5.
-pub(crate) const EARLIER_TRACKS_MAX: usize = 64;
 
 /// The command version of the cluster, which decides which rules apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,29 +45,6 @@ impl UpgradeRecord {
     #[must_use]
     pub fn is_current(&self) -> bool {
         self.version >= COMMAND_VERSION
-    }
-
-    #[must_use]
-    pub fn supports(&self, feature: Feature) -> bool {
-        feature.is_in(self.version)
-    }
-
-    /// # Errors
-    /// `VersionNotRaised`, unless the cluster [supports](Self::supports) the feature.
-    pub fn require(&self, feature: Feature) -> Result<(), Rejection> {
-        let too_early = Reason::VersionNotRaised { has: self.version, needed: feature.version() };
-        if self.supports(feature) { Ok(()) } else { Err(too_early.into()) }
-    }
-
-    #[must_use]
-    pub fn tracks_max(&self) -> usize {
-        if self.supports(Feature::MediaDetails) { TRACKS_MAX } else { EARLIER_TRACKS_MAX }
-    }
-
-    /// Whether the indexes by age and file name have all videos.
-    #[must_use]
-    pub fn has_age_index(&self) -> bool {
-        self.supports(Feature::AgeIndex) && self.indexed_until.is_none()
     }
 }
 

@@ -4,7 +4,6 @@ use std::{collections::BTreeMap, fmt, str::FromStr};
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
-    feature::Feature,
     hash::Hash,
     id::{AssetId, InvalidId, VideoId},
     media::details::Chapter,
@@ -15,9 +14,10 @@ use vs_library::{
     naming::{Naming, StoredNames, VideoFacts},
 };
 
-use super::{accounts::VideoAccess, clock::ClusterTime, upgrade::Upgrade};
+use super::{accounts::VideoAccess, clock::ClusterTime};
 use crate::meta::{
     kv::{KvStore, TableError, Txn},
+    replay_rules::Rule,
     table_def::{TableDef, key, load, page},
     view::{Read, View, clamped},
 };
@@ -234,7 +234,7 @@ pub(crate) fn add_to_v4_indexes(txn: &mut Txn<'_>, video: &VideoRecord) {
 }
 
 fn updates_age_index(txn: &Txn<'_>) -> Result<bool, TableError> {
-    Ok(txn.load::<Upgrade>(&())?.unwrap_or_default().supports(Feature::AgeIndex))
+    View::new(txn).follows(Rule::AgeIndex)
 }
 
 fn name_hash(name: &str) -> Hash {
@@ -244,9 +244,7 @@ fn name_hash(name: &str) -> Hash {
 /// Stores a video in place of what was stored under its id.
 pub(crate) fn put(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableError> {
     if let Some(old) = txn.load::<Videos>(&video.id)? {
-        if has_same_index_keys(&old, video)
-            && txn.load::<Upgrade>(&())?.unwrap_or_default().supports(Feature::Batches)
-        {
+        if has_same_index_keys(&old, video) && View::new(txn).follows(Rule::LeanEdits)? {
             txn.put::<Videos>(&video.id, video);
             return Ok(());
         }
@@ -330,8 +328,7 @@ impl View<'_> {
         self.list::<Videos>(after, limit)
     }
 
-    /// Videos, newest first, including those in the trash. The list is complete only if
-    /// [`UpgradeRecord::has_age_index`] holds.
+    /// Videos, newest first, including those in the trash.
     pub fn newest_videos(&self, after: Option<ListPosition>, limit: u32) -> Read<Vec<VideoRecord>> {
         newest_first(self.tables, after, clamped(limit))
     }
