@@ -119,12 +119,6 @@ impl Scheme {
         matches!(self, Self::Erasure { .. })
     }
 
-    /// Whether it is an erasure scheme for fewer than five nodes. Clients and nodes before command version 25 know only 3+2.
-    #[must_use]
-    pub fn is_narrow_stripe(self) -> bool {
-        self.is_erasure_coded() && self != Self::ERASURE_CODED
-    }
-
     /// How many parity chunks a group has.
     #[must_use]
     pub fn parity_count(self) -> usize {

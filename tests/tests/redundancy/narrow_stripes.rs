@@ -1,11 +1,10 @@
 //! Erasure coding on three machines.
 
 use vs_tests::{
-    Cluster, Tools, http,
-    line::{must, text, vsctl},
+    Cluster, Tools,
+    line::{must, vsctl},
     media::{Clip, numbered},
     s3::await_scheme,
-    sha256_of,
     storage::Video,
     wait::poll_slowly,
 };
@@ -20,29 +19,6 @@ fn stored_ratio(tools: &Tools, video: &Video) -> f64 {
     let shown = tools.show(&video.id);
     let bytes = |key: &str| shown[key].as_f64().expect("a number");
     bytes("physical_bytes") / bytes("logical_bytes")
-}
-
-/// Requires that a node answers for every data chunk, as it does for a client that knows only 3+2.
-fn assert_serves_earlier_clients(cluster: &Cluster, at: usize, video: &Video) {
-    let addr = cluster.node(at).addr();
-    let asset = &cluster.tools(at).show(&video.id)["asset"];
-    let page =
-        http::get(addr, &format!("/videos/{}/segments", video.id)).expect("it answers").json();
-    let segments = page["items"].as_array().expect("items are a list");
-
-    let mut absent_count = 0;
-    for chunk in segments.iter().flat_map(|segment| segment["chunks"].as_array().expect("a list")) {
-        let path = format!("/chunk/{asset}/{}", text(&chunk["hash"]));
-        assert_eq!(
-            sha256_of(&http::get(addr, &path).expect("it answers").body),
-            text(&chunk["hash"])
-        );
-
-        let to_this_build =
-            http::ask(addr, "GET", &path, &[("vs-all-stripes", "1")], b"").expect("it answers");
-        absent_count += usize::from(to_this_build.status == 404);
-    }
-    assert!(absent_count > 0, "a node has at most one member of a stripe");
 }
 
 #[test]
@@ -72,7 +48,6 @@ fn three_nodes_code_cold_videos_play_them_with_a_node_down_and_convert_them_to_s
     await_node_down(&cluster, "n3");
     cold.assert_downloads(tools, &[]);
     cold.assert_plays(tools, &[]);
-    assert_serves_earlier_clients(&cluster, 0, &cold);
 
     // Two nodes are no quorum for a stripe, so new data gets replicas, and the stripes stay.
     let subtitles = cluster.work_dir().join("film.en.srt");

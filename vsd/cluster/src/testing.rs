@@ -124,7 +124,6 @@ impl AssetLookup for NothingDerived {
         &self,
         _: AssetId,
         _: ChunkHash,
-        _: http::StripeSupport,
     ) -> BoxFuture<'static, Result<Option<Bytes>, Failure>> {
         Box::pin(ready(Ok(None)))
     }

@@ -60,8 +60,8 @@ pub const CACHED_ON_HEADER: &str = "vs-cached-on";
 pub const CHAIN_HEADER: &str = "vs-chain";
 /// In a GET: the sender asks again if the disk is spinning up. In a refusal: it is.
 pub const SPIN_UP_HEADER: &str = "vs-spin-up";
-/// In a GET: the sender knows every erasure scheme, so a node that does not have the chunk says so. For any other
-/// sender, the node reads or rebuilds the members of narrow stripes.
+/// In a GET: without this, a node of command version 25 rebuilds a member of a narrow stripe that it does not have.
+/// A reader or a repair would take that for a stored copy.
 pub const ALL_STRIPES_HEADER: &str = "vs-all-stripes";
 /// For how long a reader asks again, and its pause before each time.
 const SPIN_UP_TIMEOUT: Duration = Duration::from_secs(25);

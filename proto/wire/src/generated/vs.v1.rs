@@ -2193,7 +2193,6 @@ pub struct Manifest {
     pub asset: u64,
     #[prost(uint64, tag = "3")]
     pub version: u64,
-    /// Replicas if `narrow_stripe` is set.
     #[prost(message, optional, tag = "4")]
     pub scheme: ::core::option::Option<Scheme>,
     #[prost(uint64, tag = "5")]
@@ -2232,8 +2231,7 @@ pub struct Manifest {
     /// The caller's.
     #[prost(message, optional, tag = "18")]
     pub skips: ::core::option::Option<Skips>,
-    /// The scheme, if it is an erasure scheme other than 3+2. Earlier clients would take it for 3+2. They ask for
-    /// replicas instead, and any node reads or rebuilds those for them.
+    /// Only a node of command version 25 sets this. It then replaces `scheme`.
     #[prost(message, optional, tag = "19")]
     pub narrow_stripe: ::core::option::Option<Scheme>,
 }

@@ -8,7 +8,6 @@ use vs_client::read::video::ManifestSource;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{AssetId, Ballot, Version},
-    layout::Scheme,
     manifest::{POSTER_TRACK, TrackKind},
     media::index::PAGE_SEGMENTS,
 };
@@ -57,7 +56,6 @@ impl Library {
             self.describe_fully(view, record, &self.describe_context(view, caller)?)?;
         let layouts = self.meta.layouts().for_reader(view, asset.placement_epoch)?;
 
-        // Earlier clients refuse kinds of tracks that they do not know.
         let tracks = asset
             .tracks
             .iter()
@@ -84,17 +82,11 @@ impl Library {
             )?);
         }
 
-        let (scheme, narrow_stripe) = if asset.scheme.is_narrow_stripe() {
-            (Scheme::REPLICATED, Some(asset.scheme))
-        } else {
-            (asset.scheme, None)
-        };
-
         Ok(v1::Manifest {
             asset: asset.id.0,
             version: asset.version.0,
-            scheme: Some(scheme_to_wire(scheme)),
-            narrow_stripe: narrow_stripe.map(scheme_to_wire),
+            scheme: Some(scheme_to_wire(asset.scheme)),
+            narrow_stripe: None,
             since: asset.placement_epoch.0,
             tracks: tracks.into_iter().map(Into::into).collect(),
             growing: growing.into_iter().map(Into::into).collect(),

@@ -204,18 +204,6 @@ impl NodeReader {
         Stored { of: video, reader: self, client: &self.client, cache }.read(listed).await
     }
 
-    /// A stored chunk that a client cannot read itself. A silent node is given up early, since the client waits too.
-    pub(super) async fn chunk_for_client(
-        &self,
-        video: &OpenVideo,
-        listed: &ListedChunk,
-    ) -> Result<Bytes, Failure> {
-        let _slot = self.rebuild_slots.acquire().await;
-        Stored { of: video, reader: self, client: &self.source_client, cache: &self.cache }
-            .read(listed)
-            .await
-    }
-
     /// The verified bytes of a chunk of the video's derived original.
     pub(super) async fn derived_chunk(
         &self,

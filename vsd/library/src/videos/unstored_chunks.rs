@@ -1,6 +1,5 @@
-//! Answers for the chunks that no node stores: those in a tier, and those of derived originals, which
-//! clients of earlier releases cannot rebuild. Clients ask any node for them by their hash. Earlier clients
-//! get the members of narrow stripes in the same way.
+//! Answers for the chunks that no node stores: those in a tier, and those of derived originals. Clients ask any node for
+//! them by their hash.
 
 use std::{sync::Arc, time::Duration};
 
@@ -19,7 +18,7 @@ use vs_core::{
 use vsd_base::boxed;
 use vsd_core_state::meta::table::AssetIdState;
 use vsd_meta::service::StateRead;
-use vsd_store::storage::http::{AssetLookup, StripeSupport};
+use vsd_store::storage::http::AssetLookup;
 
 use super::{
     reader::{NodeReader, OPEN_VIDEO_TTL, OpenVideo},
@@ -63,7 +62,7 @@ impl UnstoredChunks {
     /// chunk.
     #[boxed]
     pub async fn verify(&self, asset: AssetId, hash: ChunkHash) -> Result<Option<Bytes>, Failure> {
-        self.find_and_read(asset, hash, Purpose::Verify, StripeSupport::All).boxed().await
+        self.find_and_read(asset, hash, Purpose::Verify).boxed().await
     }
 
     async fn find_and_read(
@@ -71,16 +70,8 @@ impl UnstoredChunks {
         asset: AssetId,
         hash: ChunkHash,
         purpose: Purpose,
-        client: StripeSupport,
     ) -> Result<Option<Bytes>, Failure> {
-        let Some(video) = self.open_video(asset, client).await? else { return Ok(None) };
-
-        // Nodes know all stripes, so the requests that this makes are not passed on again.
-        if reads_stripes_for(client, video.reader.manifest().scheme)
-            && let Some(listed) = find_on_nodes(&video, hash)
-        {
-            return self.reader.chunk_for_client(&video, listed).await.map(Some);
-        }
+        let Some(video) = self.open_video(asset).await? else { return Ok(None) };
 
         if let Some((list, listed)) = find_in_tier(&video, hash) {
             return Ok(Some(match purpose {
@@ -106,16 +97,12 @@ impl UnstoredChunks {
         rebuilt.map(Some)
     }
 
-    /// A video of the asset, if that may have a chunk which this node provides for the client.
-    async fn open_video(
-        &self,
-        id: AssetId,
-        client: StripeSupport,
-    ) -> Result<Option<Arc<OpenVideo>>, Failure> {
+    /// A video of the asset, if that may have a chunk which no node stores.
+    async fn open_video(&self, id: AssetId) -> Result<Option<Arc<OpenVideo>>, Failure> {
         let state = self.state_that_knows(id).await?;
         let Some(asset) = state.view().asset(id)? else { return Ok(None) };
         let has_unstored_chunks = asset.derived_original().is_some() || asset.tier().is_some();
-        if !has_unstored_chunks && !reads_stripes_for(client, asset.scheme) {
+        if !has_unstored_chunks {
             return Ok(None);
         }
         let Some(video) = state.view().videos_of(id, 1)?.pop() else { return Ok(None) };
@@ -140,16 +127,6 @@ impl UnstoredChunks {
     }
 }
 
-/// Whether this node reads the stripes of a scheme on behalf of a client.
-fn reads_stripes_for(client: StripeSupport, scheme: Scheme) -> bool {
-    client == StripeSupport::DefaultOnly && scheme.is_narrow_stripe()
-}
-
-fn find_on_nodes(video: &OpenVideo, hash: ChunkHash) -> Option<&ListedChunk> {
-    let mut chunks = video.lists.values().flat_map(|list| list.chunks());
-    chunks.find(|listed| listed.chunk.hash == hash && listed.part.is_on_nodes())
-}
-
 fn find_in_tier(video: &OpenVideo, hash: ChunkHash) -> Option<(&ChunkList, &ListedChunk)> {
     let is_it = |listed: &&ListedChunk| listed.chunk.hash == hash && listed.part.tiered.is_some();
     video.lists.values().find_map(|list| Some((list, list.chunks().iter().find(is_it)?)))
@@ -165,13 +142,13 @@ impl AssetLookup for UnstoredChunks {
         &self,
         asset: AssetId,
         hash: ChunkHash,
-        client: StripeSupport,
     ) -> BoxFuture<'static, Result<Option<Bytes>, Failure>> {
         // In a task of its own it ends in the cache, also if the client has given up meanwhile.
         let chunks = self.clone();
-        let task = tokio::spawn(Span::current().around(async move {
-            chunks.find_and_read(asset, hash, Purpose::Serve, client).await
-        }));
+        let task = tokio::spawn(
+            Span::current()
+                .around(async move { chunks.find_and_read(asset, hash, Purpose::Serve).await }),
+        );
         Box::pin(async {
             task.await.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))?
         })

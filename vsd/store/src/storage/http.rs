@@ -43,8 +43,8 @@ use tokio::{
 use vs_client::connect::{
     chain::parse_chain,
     chunk::{
-        ALL_STRIPES_HEADER, CACHED_ON_HEADER, CHAIN_HEADER, CRC_HEADER, FREES_SPACE_HEADER,
-        INDEX_HEADER, NODE_HEADER, SPIN_UP_HEADER,
+        CACHED_ON_HEADER, CHAIN_HEADER, CRC_HEADER, FREES_SPACE_HEADER, INDEX_HEADER, NODE_HEADER,
+        SPIN_UP_HEADER,
     },
 };
 use vs_core::{
@@ -79,32 +79,16 @@ const BODY_DEADLINE: Duration = Duration::from_secs(60);
 /// A chunk never changes, so caches may keep it for ever: in HTTP that is a year.
 pub const CACHE_FOR_EVER: &str = "public, max-age=31536000, immutable";
 
-/// Which erasure schemes the sender of a GET can read.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StripeSupport {
-    All,
-    /// An earlier client, which knows only 3+2.
-    DefaultOnly,
-}
-
-impl StripeSupport {
-    fn of(headers: &HeaderMap) -> Self {
-        if headers.contains_key(ALL_STRIPES_HEADER) { Self::All } else { Self::DefaultOnly }
-    }
-}
-
 /// What the chunk API needs of the metadata, which this folder knows nothing of.
 pub trait AssetLookup: Debug + Send + Sync {
     /// Whether the asset may still be that of an upload, as far as this node knows.
     fn is_uploading(&self, asset: AssetId) -> bool;
 
-    /// The verified bytes of a chunk that is derived, in a tier, or in a stripe that the client
-    /// cannot read; `None` if the asset has no such chunk.
+    /// The verified bytes of a chunk that is derived or in a tier; `None` if the asset has no such chunk.
     fn rebuild(
         &self,
         asset: AssetId,
         hash: ChunkHash,
-        client: StripeSupport,
     ) -> BoxFuture<'static, Result<Option<Bytes>, Failure>>;
 }
 
@@ -282,7 +266,7 @@ async fn get_chunk(
     };
     let (bytes, share) = match stored {
         Some(stored) => stored,
-        None => rebuild(&api, asset, hash, StripeSupport::of(&headers)).await?,
+        None => rebuild(&api, asset, hash).await?,
     };
     // That a derived chunk exists is known only now.
     if let Some(status) = unmet {
@@ -338,10 +322,9 @@ async fn rebuild(
     api: &Api,
     asset: AssetId,
     hash: ChunkHash,
-    client: StripeSupport,
 ) -> Result<(Bytes, OwnedSemaphorePermit), HttpError> {
     // Clients take 500 for a damaged copy on this node, which has none.
-    let rebuilt = api.assets.rebuild(asset, hash, client).await.map_err(|failure| {
+    let rebuilt = api.assets.rebuild(asset, hash).await.map_err(|failure| {
         tracing::debug!(%asset, %hash, %failure, "cannot rebuild a chunk for a client");
         HttpError::new(StatusCode::SERVICE_UNAVAILABLE, failure.to_string())
     })?;

@@ -74,7 +74,6 @@ impl super::http::AssetLookup for NothingDerived {
         &self,
         _: AssetId,
         _: Hash,
-        _: super::http::StripeSupport,
     ) -> futures::future::BoxFuture<'static, Result<Option<Bytes>, vs_core::error::Failure>> {
         Box::pin(async { Ok(None) })
     }
