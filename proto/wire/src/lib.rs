@@ -54,3 +54,6 @@ pub const MESSAGE_BYTES_MAX: usize = 16 << 20;
 /// Metadata of a call: the id of the cluster that it is meant for. Nodes of other clusters refuse
 /// it.
 pub const CLUSTER_KEY: &str = "vs-cluster";
+
+/// Metadata of a call: the command version of the program that makes it. The service `Backup` needs the node's own.
+pub const VERSION_KEY: &str = "vs-version";

@@ -232,3 +232,23 @@ fn scripts_find_the_json_keys_of_the_previous_release() {
         assert_keeps_keys(&earlier, &vsctl(tools, &line).ok().json(), query);
     }
 }
+
+#[test]
+#[ignore = "needs the previous release; run by `make mixed`"]
+fn the_previous_vsctl_neither_saves_nor_restores() {
+    let [node, empty] = [(); 2].map(|()| Node::start(&[]));
+    let _ = Video::store(node.tools(), &numbered(Clip::Short, 1, &node.work_dir()), &[]);
+    let backup = node.work_dir().join("backup");
+    must(node.tools(), &format!("backup create {}", backup.display()));
+    let files = || node.tools().shell(&format!("ls -lR --full-time {}/*", backup.display())).ok();
+    let saved = files().out();
+
+    for (node, verb) in [(&node, "create"), (&empty, "restore")] {
+        previous_vsctl(node, &format!("backup {verb} {}", backup.display()))
+            .fails(6, "VS-E0601")
+            .says(&["upgrade vsctl"]);
+    }
+
+    assert_eq!(files().out(), saved);
+    assert!(empty.tools().ls(&[]).is_empty());
+}

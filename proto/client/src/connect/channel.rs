@@ -10,9 +10,12 @@ use tonic::{
     service::{Interceptor, interceptor::InterceptedService},
     transport::{Channel, Endpoint},
 };
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    version::COMMAND_VERSION,
+};
 use vs_wire::{
-    CLUSTER_KEY, CallId, MESSAGE_BYTES_MAX, failure_from_status,
+    CLUSTER_KEY, CallId, MESSAGE_BYTES_MAX, VERSION_KEY, failure_from_status,
     v1::{
         access_client::AccessClient, admin_client::AdminClient, backup_client::BackupClient,
         clips_client::ClipsClient, cluster_client::ClusterClient, events_client::EventsClient,
@@ -55,7 +58,7 @@ pub struct Client {
 /// A channel that adds the id of a client session's call to its requests.
 pub type SessionChannel = InterceptedService<Channel, CallIdInterceptor>;
 
-/// Adds the expected cluster, the token and the id of a client session's call to the request.
+/// Adds this build's version, the expected cluster, the token and the id of a client session's call to the request.
 #[derive(Clone, Debug)]
 pub struct CallIdInterceptor {
     connector: Connector,
@@ -66,6 +69,7 @@ pub struct CallIdInterceptor {
 
 impl Interceptor for CallIdInterceptor {
     fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
+        request.metadata_mut().insert(VERSION_KEY, COMMAND_VERSION.into());
         if let Some(cluster) = self.connector.expected_cluster() {
             request.metadata_mut().insert(CLUSTER_KEY, cluster.clone());
         }

@@ -1,9 +1,18 @@
 //! The gRPC service `Backup`, as an adapter over [`BackupService`].
 
-use tonic::{Request, service::Routes};
-use vs_wire::v1::{
-    self,
-    backup_server::{Backup, BackupServer},
+use std::cmp::Ordering;
+
+use tonic::{Request, Status, service::Routes};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    version::COMMAND_VERSION,
+};
+use vs_wire::{
+    VERSION_KEY, status_from_failure,
+    v1::{
+        self,
+        backup_server::{Backup, BackupServer},
+    },
 };
 use vsd_base::rpc::{Reply, reply, split};
 
@@ -13,7 +22,24 @@ use crate::backup::{
 
 /// Adds the service to the routes of the node.
 pub(crate) fn add_routes(routes: Routes, backup: BackupService) -> Routes {
-    routes.add_service(BackupServer::new(backup))
+    routes.add_service(BackupServer::with_interceptor(backup, check_client))
+}
+
+/// Refuses a client of another release. Its backup could leave out what it does not know, and its restore could open videos.
+fn check_client(request: Request<()>) -> Result<Request<()>, Status> {
+    let announced = request.metadata().get(VERSION_KEY).and_then(|value| value.to_str().ok());
+    let version: u32 = announced.and_then(|text| text.parse().ok()).unwrap_or(0);
+    let (what, hint) = match version.cmp(&COMMAND_VERSION) {
+        Ordering::Equal => return Ok(request),
+        Ordering::Less => ("this vsctl is older than the node", "upgrade vsctl"),
+        Ordering::Greater => ("this vsctl is newer than the node", "upgrade vsd on all nodes"),
+    };
+
+    // Old clients take `NotSupported`, `NotFound` and `Denied` for a node without the call, and go on without it.
+    let failure = Failure::new(ErrorCode::Conflict, what)
+        .because("backups, restores and exports need the vsctl of the node's release")
+        .hint(hint);
+    Err(status_from_failure(&failure))
 }
 
 #[tonic::async_trait]
@@ -150,5 +176,32 @@ impl Backup for BackupService {
 
     async fn save_rows(&self, request: Request<v1::SaveRowsRequest>) -> Reply<v1::SavedRows> {
         reply(rows::save(&self.meta, request.into_inner()).await)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use vs_wire::failure_from_status;
+
+    use super::*;
+
+    fn hint_for(version: Option<u32>) -> Option<String> {
+        let mut request = Request::new(());
+        if let Some(version) = version {
+            request.metadata_mut().insert(VERSION_KEY, version.into());
+        }
+        let refusal = failure_from_status(&check_client(request).err()?);
+        assert_eq!(refusal.code, ErrorCode::Conflict);
+        refusal.hint
+    }
+
+    #[test]
+    fn a_client_of_another_release_is_told_which_side_to_upgrade() {
+        assert_eq!(hint_for(Some(COMMAND_VERSION)), None);
+        assert_eq!(hint_for(None).as_deref(), Some("upgrade vsctl"));
+        assert_eq!(
+            hint_for(Some(COMMAND_VERSION + 1)).as_deref(),
+            Some("upgrade vsd on all nodes")
+        );
     }
 }
