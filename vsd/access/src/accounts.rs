@@ -238,7 +238,7 @@ impl AccessService {
     ) -> Result<Vec<String>, Failure> {
         let Some(folders) = &account.unrated_in else {
             return Ok(vec![format!(
-                "{} sees all unrated clips until the upgrade is finished and this limit is saved again",
+                "{} sees all unrated clips until this limit is saved again",
                 account.name
             )]);
         };

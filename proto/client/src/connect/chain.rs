@@ -2,7 +2,6 @@
 //!
 //! The header `VS-Chain` lists those nodes. The response has the status 202, and its body gets a
 //! line for each node as soon as that node has synced the chunk or has failed, such as `3 durable`.
-//! A node of an earlier release ignores the header, and answers as it does to any PUT.
 
 use std::{
     fmt, io,

@@ -110,7 +110,7 @@ pub struct VideoFacts {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub peak_viewers: Option<u64>,
 
-    /// Explicit skip marks, which override those derived from the chapters. This needs command version 21.
+    /// Explicit skip marks, which override those derived from the chapters.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub marks: Option<Vec<Mark>>,
 
@@ -126,11 +126,11 @@ pub struct VideoFacts {
     pub date_clues: Option<DateClues>,
 
     /// The fields that the video does not have, whatever its names or the facts above say. Only
-    /// [`Field::OPTIONAL`] may be among them. This needs command version 25.
+    /// [`Field::OPTIONAL`] may be among them.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub absent: BTreeSet<Field>,
     /// The video that this one was cut from, and whose age rating it follows. Changing the rating
-    /// of the cut removes this. It needs command version 25.
+    /// of the cut removes this.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cut_from: Option<VideoId>,
 }

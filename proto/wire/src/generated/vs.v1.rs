@@ -129,10 +129,9 @@ pub struct BeginRequest {
     /// For the gateway: the header `Upload-Metadata` of tus.
     #[prost(string, tag = "16")]
     pub tus_metadata: ::prost::alloc::string::String,
-    /// Ignored before cluster version 10.
     #[prost(message, optional, tag = "17")]
     pub facts: ::core::option::Option<VideoFacts>,
-    /// The id of a damaged video whose content this file replaces. Needs cluster version 15.
+    /// The id of a damaged video whose content this file replaces.
     /// Its owner may send the same file again, and an operator any file.
     #[prost(string, tag = "18")]
     pub repairs: ::prost::alloc::string::String,
@@ -142,7 +141,7 @@ pub struct BeginRequest {
     /// For a restore: the keys of `VideoSettings.facts_json` that the client does not know.
     #[prost(string, tag = "20")]
     pub more_facts_json: ::prost::alloc::string::String,
-    /// Stores a file that ffmpeg cannot read as a failed video. Ignored before cluster version 24, and without an original.
+    /// Stores a file that ffmpeg cannot read as a failed video. Ignored without an original.
     #[prost(bool, tag = "21")]
     pub keep_unplayable: bool,
     /// A duplicate that is in the trash stays there.
@@ -152,7 +151,7 @@ pub struct BeginRequest {
     #[prost(bool, tag = "23")]
     pub in_advance: bool,
     /// The id that the file's video has in an export. If the caller sees that video and it has the offered hash, the upload ends
-    /// as its duplicate, whoever owns it. It counts only with `ON_DUPLICATE_LEAVE`, and is ignored before cluster version 25.
+    /// as its duplicate, whoever owns it. It counts only with `ON_DUPLICATE_LEAVE`.
     #[prost(string, tag = "24")]
     pub same_as: ::prost::alloc::string::String,
 }
@@ -177,7 +176,7 @@ pub struct VideoFacts {
     pub year: ::core::option::Option<u32>,
     #[prost(uint64, optional, tag = "7")]
     pub recorded_at_ms: ::core::option::Option<u64>,
-    /// The kind of video. This field and the following ones need cluster version 19. An upload ignores them before that.
+    /// The kind of video.
     #[prost(enumeration = "VideoKind", optional, tag = "8")]
     pub kind: ::core::option::Option<i32>,
     /// Empty for a video that only looks like an edition.
@@ -196,16 +195,16 @@ pub struct VideoFacts {
     /// Fallback chapters, which are used if the video file has none.
     #[prost(message, repeated, tag = "14")]
     pub chapters: ::prost::alloc::vec::Vec<Chapter>,
-    /// Only a restore sends these two, from cluster version 20 on. When it was last trimmed or got another file.
+    /// Only a restore sends these two. When it was last trimmed or got another file.
     #[prost(uint64, optional, tag = "15")]
     pub replaced_at_ms: ::core::option::Option<u64>,
     /// The most viewers that it has had at one time as a stream.
     #[prost(uint64, optional, tag = "16")]
     pub peak_viewers: ::core::option::Option<u64>,
-    /// Explicit skip marks, which override those derived from the chapters. An upload ignores them before cluster version 21.
+    /// Explicit skip marks, which override those derived from the chapters.
     #[prost(message, optional, tag = "17")]
     pub marks: ::core::option::Option<Marks>,
-    /// A date that was set, and that `recorded_at_ms` cannot express. An upload ignores these three before cluster version 24.
+    /// A date that was set, and that `recorded_at_ms` cannot express.
     #[prost(message, optional, tag = "18")]
     pub date: ::core::option::Option<RecordedDate>,
     #[prost(message, optional, tag = "19")]
@@ -213,7 +212,7 @@ pub struct VideoFacts {
     #[prost(message, optional, tag = "20")]
     pub date_clues: ::core::option::Option<DateClues>,
     /// Which of `season`, `episode`, `year` and `recorded_at` the video does not have, whatever its names or the fields above
-    /// say. An upload ignores this before cluster version 25.
+    /// say.
     #[prost(string, repeated, tag = "21")]
     pub absent: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// The id of the video that this one was cut from, and whose age rating it follows.
@@ -334,7 +333,7 @@ pub struct Sidecar {
     pub language: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "3")]
     pub details: ::core::option::Option<TrackDetails>,
-    /// Makes a picture the backdrop, thumb, series-poster, season-poster or series-backdrop. It needs cluster version 19.
+    /// Makes a picture the backdrop, thumb, series-poster, season-poster or series-backdrop.
     #[prost(string, tag = "4")]
     pub artwork: ::prost::alloc::string::String,
 }
@@ -585,10 +584,10 @@ pub enum OnDuplicate {
     Skip = 0,
     New = 1,
     Error = 2,
-    /// As SKIP, but the video is not changed, and stays in the trash if it is there. Needs cluster version 10.
+    /// As SKIP, but the video is not changed, and stays in the trash if it is there.
     Leave = 3,
     /// As SKIP, and a video of another account counts too if the caller sees it and the upload is not private.
-    /// That video is not changed. Before cluster version 16 it is the same as SKIP.
+    /// That video is not changed.
     Show = 4,
 }
 impl OnDuplicate {
@@ -1613,7 +1612,7 @@ pub struct RedundancyInfo {
     /// Only in answers to changes: titles of the other videos that share the asset.
     #[prost(string, repeated, tag = "17")]
     pub shared_with: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The name of a tier that was chosen. `chosen` is `auto` then, which earlier clients can restore.
+    /// The name of a tier that was chosen. `chosen` is `auto` then.
     #[prost(string, tag = "18")]
     pub chosen_tier: ::prost::alloc::string::String,
     /// About how many requests to tiers the change to the target scheme takes.
@@ -1762,7 +1761,6 @@ pub struct Video {
     /// The views of today and the six days before it.
     #[prost(uint64, tag = "41")]
     pub week_views: u64,
-    /// Absent in the answers of earlier releases.
     #[prost(enumeration = "VideoKind", optional, tag = "42")]
     pub kind: ::core::option::Option<i32>,
     #[prost(string, tag = "43")]
@@ -1778,10 +1776,9 @@ pub struct Video {
     pub favourites: u64,
     #[prost(bool, tag = "47")]
     pub is_favourite: bool,
-    /// Absent in the responses of earlier releases.
     #[prost(message, optional, tag = "48")]
     pub title_parts: ::core::option::Option<TitleParts>,
-    /// The date of recording, always with an offset. Unlike `recorded_at_ms`, it can be before 1970. Earlier releases send none.
+    /// The date of recording, always with an offset. Unlike `recorded_at_ms`, it can be before 1970.
     #[prost(message, optional, tag = "49")]
     pub recorded: ::core::option::Option<RecordedDate>,
     /// In the response to a change: the video was like that already.
@@ -1810,7 +1807,7 @@ pub struct VideoSettings {
     /// Whether somebody has chosen the title.
     #[prost(bool, tag = "3")]
     pub has_own_title: bool,
-    /// All facts as a backup stores them. Lists and earlier releases leave this empty.
+    /// All facts as a backup stores them. Lists leave this empty.
     #[prost(string, tag = "4")]
     pub facts_json: ::prost::alloc::string::String,
 }
@@ -1876,7 +1873,7 @@ pub struct Reclaim {
     /// The least time between the purge and the deletion of its chunks.
     #[prost(uint64, tag = "2")]
     pub delay_ms: u64,
-    /// Whether the caller may purge the video. Earlier releases do not say.
+    /// Whether the caller may purge the video.
     #[prost(bool, optional, tag = "3")]
     pub may_purge: ::core::option::Option<bool>,
 }
@@ -1914,7 +1911,7 @@ pub struct ListVideosRequest {
     /// For admins: list what this account sees.
     #[prost(string, tag = "7")]
     pub as_account: ::prost::alloc::string::String,
-    /// Only videos whose title begins with this, in any case. Ignored like `words`, and by earlier releases.
+    /// Only videos whose title begins with this, in any case. Ignored like `words`.
     #[prost(string, tag = "8")]
     pub title_prefix: ::prost::alloc::string::String,
     /// Only videos whose id begins with this. Ignored like `title_prefix`.
@@ -1937,7 +1934,7 @@ pub struct ListVideosResponse {
     /// The id of the video that the last upload was answered with, if the library had it already.
     #[prost(string, tag = "5")]
     pub uploaded_again: ::prost::alloc::string::String,
-    /// The account of `as_account`. A node of an earlier release ignores that, and leaves this empty.
+    /// The account of `as_account`.
     #[prost(string, tag = "6")]
     pub as_account: ::prost::alloc::string::String,
 }
@@ -2015,7 +2012,7 @@ pub struct DayViews {
     /// For how long it was played, by all viewers together.
     #[prost(uint64, tag = "3")]
     pub watched_ms: u64,
-    /// What gateways have sent of it over HTTP. 0 before cluster version 24.
+    /// What gateways have sent of it over HTTP.
     #[prost(uint64, tag = "4")]
     pub served_bytes: u64,
 }
@@ -2052,7 +2049,7 @@ pub struct SourceStream {
     /// Special handling of the stream, such as "kept in the original only".
     #[prost(string, tag = "9")]
     pub note: ::prost::alloc::string::String,
-    /// Whether the stream has become no track. Earlier releases say this only in `note`.
+    /// Whether the stream has become no track.
     #[prost(bool, optional, tag = "10")]
     pub left_out: ::core::option::Option<bool>,
 }
@@ -2161,10 +2158,10 @@ pub struct EditVideoRequest {
     /// Without this, a change of folder that lets more people see a video is refused as not confirmed.
     #[prost(bool, tag = "9")]
     pub may_widen: bool,
-    /// The facts to remove, by their names in JSON. Needs cluster version 24.
+    /// The facts to remove, by their names in JSON.
     #[prost(string, repeated, tag = "10")]
     pub clear: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Single details to change, whereas `facts.about` replaces all. Earlier releases ignore this.
+    /// Single details to change, whereas `facts.about` replaces all.
     #[prost(message, optional, tag = "11")]
     pub about: ::core::option::Option<About>,
     /// The facts are those of a backup, so no kind follows from them.
@@ -2206,7 +2203,7 @@ pub struct Manifest {
     pub nodes: ::prost::alloc::vec::Vec<NodeInfo>,
     #[prost(uint64, optional, tag = "9")]
     pub age_ms: ::core::option::Option<u64>,
-    /// The poster. It is not among `tracks`, because earlier clients refuse kinds that they do not know.
+    /// The poster. It is not among `tracks`.
     #[prost(message, optional, tag = "10")]
     pub poster: ::core::option::Option<ManifestTrack>,
     /// Tracks that are stored only for a derived original. They have the kind `hidden`.
@@ -2217,7 +2214,7 @@ pub struct Manifest {
     /// The caller's. Absent if the library remembers neither languages nor positions.
     #[prost(message, optional, tag = "13")]
     pub languages: ::core::option::Option<Languages>,
-    /// The tracks of a live stream, which earlier clients must not take for complete ones.
+    /// The tracks of a live stream, which are not complete.
     #[prost(message, repeated, tag = "14")]
     pub growing: ::prost::alloc::vec::Vec<ManifestTrack>,
     /// The last part of each of those, since it may have changed before it is asked for.
@@ -2389,7 +2386,7 @@ pub struct NodeInfo {
     /// Whether the node was removed and an operator has hidden it from listings.
     #[prost(bool, tag = "23")]
     pub hidden: bool,
-    /// Absent until the node has reported, and for a node of an earlier release.
+    /// Absent until the node has reported.
     #[prost(message, optional, tag = "24")]
     pub report: ::core::option::Option<NodeReport>,
     /// Whether the node keeps no data, and leaves the cluster when it stops or dies.
@@ -4302,7 +4299,7 @@ pub struct AccountRequest {
     pub quota_bytes: ::core::option::Option<u64>,
     #[prost(bool, tag = "5")]
     pub dry_run: bool,
-    /// The rest needs cluster version 16. An empty one removes the display name.
+    /// An empty one removes the display name.
     #[prost(string, optional, tag = "6")]
     pub display_name: ::core::option::Option<::prost::alloc::string::String>,
     /// At most 100.
@@ -4316,7 +4313,7 @@ pub struct AccountRequest {
     /// Lifts the age limit.
     #[prost(bool, tag = "10")]
     pub any_age: bool,
-    /// At most 100. It needs an age limit, and cluster version 25. A new age limit has none by default.
+    /// At most 100. It needs an age limit. A new age limit has none by default.
     #[prost(message, optional, tag = "11")]
     pub unrated_in: ::core::option::Option<Folders>,
 }
@@ -4371,7 +4368,7 @@ pub struct CreateTokenRequest {
     pub lifetime_ms: ::core::option::Option<u64>,
     #[prost(bool, tag = "7")]
     pub dry_run: bool,
-    /// For a link: the only sites that may frame its player, such as `<https://school.example`.> Needs cluster version 20.
+    /// For a link: the only sites that may frame its player, such as `<https://school.example`.>
     #[prost(string, repeated, tag = "11")]
     pub frame_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(oneof = "create_token_request::Grant", tags = "4, 5, 6, 8, 9, 10, 12, 13")]
@@ -4630,7 +4627,6 @@ pub struct AddPhoneRequest {
     #[prost(bool, tag = "4")]
     pub dry_run: bool,
     /// Ignores `folder`. A phone with this name keeps its folder, and a new one gets a folder that only its account sees.
-    /// A node before cluster version 25 may ignore this.
     #[prost(bool, tag = "5")]
     pub default_folder: bool,
     /// With `default_folder`: a phone with this name gets that private folder too.
@@ -5045,7 +5041,7 @@ pub mod access_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "ListGroups"));
             self.inner.unary(req, path, codec).await
         }
-        /// Creates a group. Adding, changing and removing groups need cluster version 16.
+        /// Creates a group.
         pub async fn add_group(
             &mut self,
             request: impl tonic::IntoRequest<super::GroupRequest>,
@@ -5390,7 +5386,7 @@ pub mod access_server {
             tonic::Response<super::ListGroupsResponse>,
             tonic::Status,
         >;
-        /// Creates a group. Adding, changing and removing groups need cluster version 16.
+        /// Creates a group.
         async fn add_group(
             &self,
             request: tonic::Request<super::GroupRequest>,
@@ -6866,7 +6862,7 @@ pub struct SetBackupScheduleRequest {
     pub minute_of_day: u32,
     #[prost(bool, tag = "3")]
     pub dry_run: bool,
-    /// With a node, the place of `bucket` is the absolute path of a folder there. Needs cluster version 15.
+    /// With a node, the place of `bucket` is the absolute path of a folder there.
     #[prost(uint64, optional, tag = "4")]
     pub node: ::core::option::Option<u64>,
     /// The folder may get a new backup, although this library had one there.
@@ -7139,7 +7135,7 @@ pub mod tiers_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "RemoveTier"));
             self.inner.unary(req, path, codec).await
         }
-        /// Asks the leader to write a snapshot of the metadata there. Needs cluster version 15.
+        /// Asks the leader to write a snapshot of the metadata there.
         pub async fn snapshot_tier(
             &mut self,
             request: impl tonic::IntoRequest<super::SnapshotTierRequest>,
@@ -7272,7 +7268,7 @@ pub mod tiers_server {
             &self,
             request: tonic::Request<super::TierRequest>,
         ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status>;
-        /// Asks the leader to write a snapshot of the metadata there. Needs cluster version 15.
+        /// Asks the leader to write a snapshot of the metadata there.
         async fn snapshot_tier(
             &self,
             request: tonic::Request<super::SnapshotTierRequest>,
@@ -7964,7 +7960,6 @@ pub struct StatusResponse {
     pub age_ms: ::core::option::Option<u64>,
     #[prost(message, optional, tag = "12")]
     pub space: ::core::option::Option<LibrarySpace>,
-    /// 0 from releases before version 10.
     #[prost(uint32, tag = "13")]
     pub cluster_version: u32,
     #[prost(message, repeated, tag = "14")]
@@ -7981,7 +7976,7 @@ pub struct StatusResponse {
     /// For an admin: the most urgent problem and the number of the others, in one line. Empty if all is well.
     #[prost(string, tag = "18")]
     pub banner: ::prost::alloc::string::String,
-    /// The problems among `notes`, in the same order. Earlier releases send none.
+    /// The problems among `notes`, in the same order.
     #[prost(message, repeated, tag = "19")]
     pub problems: ::prost::alloc::vec::Vec<Problem>,
 }
@@ -8739,10 +8734,9 @@ pub struct CheckChunksResponse {
     pub states: ::prost::alloc::vec::Vec<u8>,
     #[prost(uint64, tag = "2")]
     pub node: u64,
-    /// Absent if a chunk of the asset may be damaged or is being deleted, and from older nodes.
+    /// Absent if a chunk of the asset may be damaged or is being deleted.
     #[prost(message, optional, tag = "3")]
     pub tally: ::core::option::Option<ChunkTally>,
-    /// Empty from older nodes.
     #[prost(message, repeated, tag = "4")]
     pub dirs: ::prost::alloc::vec::Vec<DirChunkStates>,
 }
@@ -12116,7 +12110,7 @@ pub enum Shelf {
     Playlists = 14,
     /// Like `SHELF_PLAYLISTS`, but without empty playlists.
     FilledPlaylists = 15,
-    /// The videos of the playlist `name`, as in ChangePlaylistRequest. The answer of an earlier release has no `playlist`.
+    /// The videos of the playlist `name`, as in ChangePlaylistRequest.
     Playlist = 16,
     /// The years that have clips, the latest first.
     Years = 17,
@@ -12580,7 +12574,7 @@ pub mod library_client {
                 .insert(GrpcMethod::new("vs.v1.Library", "SetLanguages"));
             self.inner.unary(req, path, codec).await
         }
-        /// Sets the kinds of marks that the caller's players skip without asking, and returns them. Needs cluster version 21.
+        /// Sets the kinds of marks that the caller's players skip without asking, and returns them.
         pub async fn choose_skips(
             &mut self,
             request: impl tonic::IntoRequest<super::ChooseSkipsRequest>,
@@ -12794,7 +12788,7 @@ pub mod library_server {
             &self,
             request: tonic::Request<super::Languages>,
         ) -> std::result::Result<tonic::Response<super::Languages>, tonic::Status>;
-        /// Sets the kinds of marks that the caller's players skip without asking, and returns them. Needs cluster version 21.
+        /// Sets the kinds of marks that the caller's players skip without asking, and returns them.
         async fn choose_skips(
             &self,
             request: tonic::Request<super::ChooseSkipsRequest>,
@@ -13863,7 +13857,7 @@ pub struct SavedFolderViewers {
 pub struct SaveAccessRequest {
     #[prost(string, tag = "1")]
     pub page_token: ::prost::alloc::string::String,
-    /// Earlier clients take every link for one to a video.
+    /// Without this, links to folders are left out.
     #[prost(bool, tag = "2")]
     pub with_folder_links: bool,
     #[prost(bool, tag = "3")]
@@ -13892,10 +13886,10 @@ pub struct SaveAccessResponse {
     /// On the first page only.
     #[prost(message, repeated, tag = "6")]
     pub groups: ::prost::alloc::vec::Vec<SavedGroup>,
-    /// The ids of all tokens, log-ins and links that have not ended. On the first page only; absent in earlier releases.
+    /// The ids of all tokens, log-ins and links that have not ended. On the first page only.
     #[prost(message, optional, tag = "7")]
     pub open_tokens: ::core::option::Option<IdList>,
-    /// What the recoveries of this library may have lost. Absent in earlier releases.
+    /// What the recoveries of this library may have lost.
     #[prost(message, optional, tag = "8")]
     pub lost_periods: ::core::option::Option<LostPeriods>,
 }
@@ -13992,7 +13986,6 @@ pub struct RestoreVideoDetailsRequest {
     /// For a video in a folder with viewers. It gets these viewers of its own if its folders still keep out all but `viewers`.
     #[prost(message, optional, tag = "11")]
     pub settings: ::core::option::Option<VideoSettings>,
-    /// Ignored before cluster version 18.
     #[prost(message, repeated, tag = "12")]
     pub days: ::prost::alloc::vec::Vec<DayViews>,
 }
@@ -14006,7 +13999,7 @@ pub struct SavedMedia {
     /// In the order of the audio tracks.
     #[prost(message, repeated, tag = "3")]
     pub audio: ::prost::alloc::vec::Vec<TrackDetails>,
-    /// How far the clocks were ahead of UTC where it was recorded. Ignored before cluster version 24.
+    /// How far the clocks were ahead of UTC where it was recorded.
     #[prost(sint32, optional, tag = "4")]
     pub recorded_offset_minutes: ::core::option::Option<i32>,
 }
@@ -14565,7 +14558,7 @@ pub mod backup_client {
                 .insert(GrpcMethod::new("vs.v1.Backup", "RestoreSources"));
             self.inner.unary(req, path, codec).await
         }
-        /// Lists these notifiers as missing, until they are added again or removed. Needs cluster version 25. It may be repeated.
+        /// Lists these notifiers as missing, until they are added again or removed. It may be repeated.
         pub async fn restore_notifiers(
             &mut self,
             request: impl tonic::IntoRequest<super::RestoreNotifiersRequest>,
@@ -14609,7 +14602,7 @@ pub mod backup_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "ListBackups"));
             self.inner.unary(req, path, codec).await
         }
-        /// Replaces what it knows of the backup at one place. Before cluster version 15 nothing is kept.
+        /// Replaces what it knows of the backup at one place.
         pub async fn note_backup(
             &mut self,
             request: impl tonic::IntoRequest<super::KnownBackup>,
@@ -14797,7 +14790,7 @@ pub mod backup_server {
             tonic::Response<super::RestoreSourcesResponse>,
             tonic::Status,
         >;
-        /// Lists these notifiers as missing, until they are added again or removed. Needs cluster version 25. It may be repeated.
+        /// Lists these notifiers as missing, until they are added again or removed. It may be repeated.
         async fn restore_notifiers(
             &self,
             request: tonic::Request<super::RestoreNotifiersRequest>,
@@ -14810,7 +14803,7 @@ pub mod backup_server {
             &self,
             request: tonic::Request<super::ListBackupsRequest>,
         ) -> std::result::Result<tonic::Response<super::BackupList>, tonic::Status>;
-        /// Replaces what it knows of the backup at one place. Before cluster version 15 nothing is kept.
+        /// Replaces what it knows of the backup at one place.
         async fn note_backup(
             &self,
             request: tonic::Request<super::KnownBackup>,
@@ -16001,7 +15994,7 @@ pub mod clips_client {
                 .insert(GrpcMethod::new("vs.v1.Clips", "ReplaceContent"));
             self.inner.unary(req, path, codec).await
         }
-        /// Changes the dates of recording of all these videos, or of none. Needs cluster version 24.
+        /// Changes the dates of recording of all these videos, or of none.
         pub async fn change_dates(
             &mut self,
             request: impl tonic::IntoRequest<super::ChangeDatesRequest>,
@@ -16046,7 +16039,7 @@ pub mod clips_server {
             &self,
             request: tonic::Request<super::ReplaceContentRequest>,
         ) -> std::result::Result<tonic::Response<super::Replacement>, tonic::Status>;
-        /// Changes the dates of recording of all these videos, or of none. Needs cluster version 24.
+        /// Changes the dates of recording of all these videos, or of none.
         async fn change_dates(
             &self,
             request: tonic::Request<super::ChangeDatesRequest>,
@@ -16371,7 +16364,7 @@ pub struct RemoveVideos {
 pub struct EditPlaylist {
     #[prost(string, optional, tag = "1")]
     pub name: ::core::option::Option<::prost::alloc::string::String>,
-    /// Who may add to it besides its owner. They also see it. Needs cluster version 24.
+    /// Who may add to it besides its owner. They also see it.
     #[prost(message, optional, tag = "4")]
     pub contributors: ::core::option::Option<Viewers>,
     #[prost(oneof = "edit_playlist::Audience", tags = "2, 3")]
@@ -16560,7 +16553,7 @@ pub mod playlists_client {
                 .insert(GrpcMethod::new("vs.v1.Playlists", "ChangePlaylist"));
             self.inner.unary(req, path, codec).await
         }
-        /// Makes playlists of the folders of an upload whose clips went to other folders. It may be repeated. Needs cluster version 24.
+        /// Makes playlists of the folders of an upload whose clips went to other folders. It may be repeated.
         pub async fn keep_albums(
             &mut self,
             request: impl tonic::IntoRequest<super::KeepAlbumsRequest>,
@@ -16608,7 +16601,7 @@ pub mod playlists_server {
             tonic::Response<super::ChangePlaylistResponse>,
             tonic::Status,
         >;
-        /// Makes playlists of the folders of an upload whose clips went to other folders. It may be repeated. Needs cluster version 24.
+        /// Makes playlists of the folders of an upload whose clips went to other folders. It may be repeated.
         async fn keep_albums(
             &self,
             request: tonic::Request<super::KeepAlbumsRequest>,
@@ -19026,7 +19019,7 @@ pub struct CreateStreamRequest {
     pub key_sha256: ::prost::alloc::vec::Vec<u8>,
     #[prost(bool, tag = "6")]
     pub dry_run: bool,
-    /// The scheduled start, or 0. This field and the following ones need cluster version 20.
+    /// The scheduled start, or 0.
     #[prost(uint64, tag = "7")]
     pub starts_at_ms: u64,
     /// How long it waits for its publisher. With 0 its channel or the setting `live.grace` says that.
@@ -19370,7 +19363,7 @@ pub enum StreamAction {
     End = 1,
     Remove = 2,
     SetKey = 3,
-    /// Starts a break. This action and the following ones need cluster version 20.
+    /// Starts a break.
     Break = 4,
     /// Ends a break.
     Resume = 5,
@@ -19633,7 +19626,6 @@ pub mod live_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "ControlStream"));
             self.inner.unary(req, path, codec).await
         }
-        /// Channels need cluster version 20.
         pub async fn add_channel(
             &mut self,
             request: impl tonic::IntoRequest<super::AddChannelRequest>,
@@ -19861,7 +19853,6 @@ pub mod live_server {
             &self,
             request: tonic::Request<super::ControlStreamRequest>,
         ) -> std::result::Result<tonic::Response<super::Stream>, tonic::Status>;
-        /// Channels need cluster version 20.
         async fn add_channel(
             &self,
             request: tonic::Request<super::AddChannelRequest>,
@@ -21039,7 +21030,7 @@ pub mod operations_client {
                 .insert(GrpcMethod::new("vs.v1.Operations", "SaveSnapshot"));
             self.inner.server_streaming(req, path, codec).await
         }
-        /// From now on the alarms expect no more storage nodes than the cluster has. Needs cluster version 24.
+        /// From now on the alarms expect no more storage nodes than the cluster has.
         pub async fn accept_cluster_size(
             &mut self,
             request: impl tonic::IntoRequest<super::AcceptClusterSizeRequest>,
@@ -21207,7 +21198,7 @@ pub mod operations_server {
             tonic::Response<Self::SaveSnapshotStream>,
             tonic::Status,
         >;
-        /// From now on the alarms expect no more storage nodes than the cluster has. Needs cluster version 24.
+        /// From now on the alarms expect no more storage nodes than the cluster has.
         async fn accept_cluster_size(
             &self,
             request: tonic::Request<super::AcceptClusterSizeRequest>,
@@ -21918,7 +21909,7 @@ pub struct PollResponse {
     /// The asking node was removed from the cluster.
     #[prost(bool, tag = "4")]
     pub caller_removed: bool,
-    /// The last entry that the node has applied. Earlier releases leave it out.
+    /// The last entry that the node has applied.
     #[prost(message, optional, tag = "5")]
     pub applied: ::core::option::Option<LogPosition>,
     /// The address of the answering process.
@@ -21974,7 +21965,7 @@ pub struct HeartbeatRequest {
     pub member: ::core::option::Option<Member>,
     #[prost(message, optional, tag = "2")]
     pub node: ::core::option::Option<NodeInfo>,
-    /// SHA-256 of the incidents that the node knows. Earlier releases leave it out.
+    /// SHA-256 of the incidents that the node knows.
     #[prost(bytes = "vec", tag = "3")]
     pub incidents_digest: ::prost::alloc::vec::Vec<u8>,
     /// The node's incidents, encoded like `kept`. Set only if the leader's last response missed some.
@@ -21988,9 +21979,9 @@ pub struct HeartbeatResponse {
     /// The leader's incidents, if their digest differs from that of the request.
     #[prost(bytes = "vec", tag = "2")]
     pub incidents: ::prost::alloc::vec::Vec<u8>,
-    /// For how long the leader has had its quorum without a break. Earlier releases, which record no incidents, leave it out.
-    #[prost(uint64, optional, tag = "3")]
-    pub leading_ms: ::core::option::Option<u64>,
+    /// For how long the leader has had its quorum without a break.
+    #[prost(uint64, tag = "3")]
+    pub leading_ms: u64,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DigestRequest {

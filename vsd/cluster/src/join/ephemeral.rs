@@ -35,7 +35,7 @@ pub fn check_not_removed(meta: &Meta) -> Result<(), Failure> {
     Ok(())
 }
 
-/// An older release registers every node for good, and so does a join without the key.
+/// A join without the key registers a node for good.
 pub fn warn_if_permanent(config: &Config, meta: &Meta) {
     if config.node.ephemeral && !is_ephemeral(meta, meta.node()) {
         tracing::warn!(

@@ -141,10 +141,9 @@ pub async fn rejoin_cluster(
         data.reset_for_incarnation(answer.incarnation)?;
     } else {
         return Err(Failure::new(
-            ErrorCode::NotSupported,
-            "the other nodes run an older vsd, which does not support rejoining",
-        )
-        .hint("upgrade them, then run `vsd rejoin`"));
+            ErrorCode::Internal,
+            "the cluster has not given this node a new id",
+        ));
     }
     Ok(seeds)
 }

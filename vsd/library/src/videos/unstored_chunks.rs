@@ -12,7 +12,6 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::ChunkHash,
     id::{AssetId, Version},
-    layout::Scheme,
     read::chunk_list::{ChunkList, ListedChunk},
 };
 use vsd_base::boxed;

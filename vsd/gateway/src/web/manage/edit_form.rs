@@ -36,7 +36,7 @@ pub(crate) struct VideoForm {
     pub(super) season: Option<u32>,
     pub(super) episode: Option<u32>,
     pub(super) year: Option<u32>,
-    /// `film`, `episode`, `clip` or `extra`. The pages of earlier releases do not send it.
+    /// `film`, `episode`, `clip` or `extra`.
     pub(super) kind: Option<String>,
     /// Whether the form has the fields from `edition` to `set`. Emptying one of them, a number or the date then removes it.
     #[serde(default)]

@@ -120,7 +120,7 @@ fn in_general(code: ErrorCode) -> (&'static str, &'static str) {
         ErrorCode::Denied => ("you do not have permission to do that", ask),
         ErrorCode::OtherServer => ("a service that the library needs has failed", ask),
         ErrorCode::NoSpace => ("the library is full", ask),
-        ErrorCode::NotSupported => ("this is not available until the upgrade is finished", ask),
+        ErrorCode::NotSupported => ("this library does not support that", ask),
         _ if code.is_retryable() => ("the library is not ready right now", "try again in a minute"),
         _ => ("something went wrong on the server", ask),
     }

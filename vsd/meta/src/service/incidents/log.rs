@@ -46,8 +46,8 @@ pub(crate) struct IncidentOffer {
 pub(crate) struct IncidentAnswer {
     /// Empty if the follower has the same incidents.
     pub(crate) encoded: Vec<u8>,
-    /// For how long the leader has had its quorum without a break. `None` from an earlier release.
-    pub(crate) leading_ms: Option<u64>,
+    /// For how long the leader has had its quorum without a break.
+    pub(crate) leading_ms: u64,
 }
 
 /// The incidents of one node, and what it needs to notice the next.
@@ -65,8 +65,6 @@ pub(crate) struct IncidentLog {
     /// When this process has recorded the first of the unconfirmed incidents.
     unconfirmed_since: Option<Instant>,
     is_leader_behind: bool,
-    /// The leader runs an earlier release, so this node has to record incidents itself.
-    is_leader_outdated: bool,
 }
 
 impl IncidentLog {
@@ -80,7 +78,6 @@ impl IncidentLog {
             leading_since: None,
             unconfirmed_since: None,
             is_leader_behind: false,
-            is_leader_outdated: false,
         }
     }
 
@@ -116,7 +113,7 @@ impl IncidentLog {
         if state.leader.is_none() {
             self.known.unconfirmed.merge(&incidents);
             self.unconfirmed_since.get_or_insert(now);
-        } else if leads || self.is_leader_outdated {
+        } else if leads {
             self.known.confirmed.merge(&incidents);
         }
     }
@@ -219,19 +216,17 @@ impl IncidentLog {
             } else {
                 codec::encode(&self.known.confirmed)
             },
-            leading_ms: Some(self.leading_since.map_or(0, |since| millis(now - since))),
+            leading_ms: self.leading_since.map_or(0, |since| millis(now - since)),
         }
     }
 
     /// On a follower: takes the leader's answer to an offer.
     pub(crate) fn accept(&mut self, answer: &IncidentAnswer, now: Instant) {
         let has_offered_all = std::mem::take(&mut self.is_leader_behind);
-        self.is_leader_outdated = answer.leading_ms.is_none();
-        let Some(leading_ms) = answer.leading_ms else { return self.settle_unconfirmed(false) };
         let Ok(of_leader) = codec::decode::<IncidentList>(&answer.encoded) else { return };
 
         let has_led_meanwhile =
-            self.unconfirmed_since.is_some_and(|since| leading_ms > millis(now - since));
+            self.unconfirmed_since.is_some_and(|since| answer.leading_ms > millis(now - since));
         let was_cut_off = has_led_meanwhile || self.has_own_failure(&of_leader);
         if has_offered_all {
             self.known.confirmed = of_leader.clone();

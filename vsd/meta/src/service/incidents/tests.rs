@@ -9,7 +9,7 @@ use vs_wire::v1;
 use super::{
     file,
     list::INCIDENTS_MAX,
-    log::{IncidentAnswer, IncidentLog, KnownIncidents},
+    log::{IncidentLog, KnownIncidents},
 };
 
 const HEALTHY: &str = "leader follower follower";
@@ -203,19 +203,6 @@ fn a_leader_that_restarts_in_its_old_term_learns_of_the_outage() {
     let messages = cluster.agreed_messages();
     assert_eq!(messages[..3], ["n1 is down", "n2 is down", "no leader: the quorum is lost"]);
     assert!(messages.contains(&"n1 is the leader again".to_owned()), "{messages:?}");
-}
-
-#[test]
-fn under_a_leader_of_an_earlier_release_a_follower_records_incidents_itself() {
-    let mut cluster = healthy_cluster();
-    let state = cluster.state(1, &["leader", "follower", "down"]);
-    let now = cluster.now();
-
-    let follower = &mut cluster.logs[1];
-    follower.accept(&IncidentAnswer::default(), now);
-    follower.observe(&state, now);
-    follower.observe(&state, now + Duration::from_secs(3));
-    assert_eq!(messages(follower), ["n3 is down"]);
 }
 
 #[test]
