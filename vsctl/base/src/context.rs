@@ -259,7 +259,9 @@ impl Context {
     /// Fails if the cluster is too old for this program. Its nodes would ignore what they do not know, such as the limit of
     /// an account, and report success. [`Self::mutate`] calls this itself.
     pub async fn check_cluster_version(&self) -> Result<(), Failure> {
-        let check = async || match self.stale_status().await {
+        let consistency = v1::Consistency::Stale.into();
+ let request = v1::StatusRequest { consistency, only_versions: true };
+ let check = async || match self.query(request, rpc!(admin.status)).await {
             Ok(status) => check_version(&status),
             // The command's own call says what the caller may not do.
             Err(failure)
@@ -278,7 +280,7 @@ impl Context {
     }
 
     pub async fn status_with(&self, consistency: i32) -> Result<v1::StatusResponse, Failure> {
-        let request = v1::StatusRequest { consistency };
+        let request = v1::StatusRequest { consistency, only_versions: false };
         self.query(request, rpc!(admin.status)).await
     }
 

@@ -7929,6 +7929,9 @@ pub mod tiers_server {
 pub struct StatusRequest {
     #[prost(enumeration = "Consistency", tag = "1")]
     pub consistency: i32,
+    /// Asks only for `version` and `cluster_version`, which need no survey of the library.
+    #[prost(bool, tag = "2")]
+    pub only_versions: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct StatusResponse {

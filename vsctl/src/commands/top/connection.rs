@@ -142,7 +142,7 @@ impl Connection {
 }
 
 fn stale_status() -> v1::StatusRequest {
-    v1::StatusRequest { consistency: v1::Consistency::Stale.into() }
+    v1::StatusRequest { consistency: v1::Consistency::Stale.into(), only_versions: false }
 }
 
 fn has_leader(status: &v1::StatusResponse) -> bool {

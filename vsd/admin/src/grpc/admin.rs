@@ -13,7 +13,7 @@ use vs_wire::v1::{
 };
 use vsd_base::rpc::{Reply, answer, reply, split, status};
 
-use crate::service::AdminService;
+use crate::{status::report::versions, service::AdminService};
 
 /// A watcher gets a message at least this often.
 const WATCH_HEARTBEAT: Duration = Duration::from_secs(1);
@@ -27,7 +27,10 @@ pub(crate) fn add_routes(routes: Routes, admin: AdminService) -> Routes {
 impl Admin for AdminService {
     async fn status(&self, request: Request<v1::StatusRequest>) -> Reply<v1::StatusResponse> {
         let (call, request) = split(request)?;
-        reply(self.build_status(&call.caller, request.consistency()).await)
+        if request.only_versions {
+ return reply(versions(&self.meta.local().view()));
+ }
+ reply(self.build_status(&call.caller, request.consistency()).await)
     }
 
     async fn list_nodes(

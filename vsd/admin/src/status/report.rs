@@ -74,10 +74,8 @@ impl AdminService {
         let mut status = v1::StatusResponse {
             cluster_id: view.cluster()?.map(|cluster| cluster.id.to_string()).unwrap_or_default(),
             nodes: self.meta.node_infos(&view)?,
-            version: env!("CARGO_PKG_VERSION").to_owned(),
-            cluster_version: view.upgrade()?.version,
             started_at_ms: self.started_ms,
-            ..v1::StatusResponse::default()
+ ..versions(&view)?
         };
 
         let mut problems = self.problems_of_nodes(&view, &cluster, &status.nodes)?;
@@ -258,6 +256,15 @@ impl AdminService {
         }
         Ok(issues.problems())
     }
+}
+
+/// A status that has only the versions of this node and of the cluster.
+pub(crate) fn versions(view: &View<'_>) -> Result<v1::StatusResponse, Failure> {
+    Ok(v1::StatusResponse {
+        version: env!("CARGO_PKG_VERSION").to_owned(),
+        cluster_version: view.upgrade()?.version,
+        ..v1::StatusResponse::default()
+    })
 }
 
 /// Lists the problems that name places outside the library.
