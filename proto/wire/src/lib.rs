@@ -22,6 +22,7 @@ pub mod v1 {
 
 mod convert;
 mod dates;
+mod findings;
 mod library;
 mod live;
 mod session;

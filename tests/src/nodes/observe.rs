@@ -23,7 +23,8 @@ pub(super) fn cluster_status(tools: &Tools) -> Option<Value> {
         );
     }
 
-    let request = v1::StatusRequest { consistency: v1::Consistency::Stale.into(), only_versions: false };
+    let request =
+        v1::StatusRequest { consistency: v1::Consistency::Stale.into(), only_versions: false };
     let status = ask(tools, STATUS_TIMEOUT, async |client| client.admin().status(request).await)?;
     Some(json!(ClusterRow::new(&status.cluster.unwrap_or_default())))
 }

@@ -260,8 +260,8 @@ impl Context {
     /// an account, and report success. [`Self::mutate`] calls this itself.
     pub async fn check_cluster_version(&self) -> Result<(), Failure> {
         let consistency = v1::Consistency::Stale.into();
- let request = v1::StatusRequest { consistency, only_versions: true };
- let check = async || match self.query(request, rpc!(admin.status)).await {
+        let request = v1::StatusRequest { consistency, only_versions: true };
+        let check = async || match self.query(request, rpc!(admin.status)).await {
             Ok(status) => check_version(&status),
             // The command's own call says what the caller may not do.
             Err(failure)

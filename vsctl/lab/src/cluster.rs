@@ -371,7 +371,10 @@ impl Cluster {
     /// Whether every process runs, every node is up and answers, and every member is in sync.
     async fn is_healthy(&self) -> bool {
         let is_running = |process: &v1::NodeProcess| process.status() == ProcessStatus::Running;
-        let request = v1::StatusRequest { consistency: v1::Consistency::Linearizable.into(), only_versions: false };
+        let request = v1::StatusRequest {
+            consistency: v1::Consistency::Linearizable.into(),
+            only_versions: false,
+        };
         let ask = rpc!(admin.status);
         let (processes, status) =
             tokio::join!(self.processes(), self.client.query(CALL_TIMEOUT, request, ask));

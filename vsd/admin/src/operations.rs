@@ -1,13 +1,13 @@
 //! What `vsctl doctor`, `events`, `snapshot save` and `backup` ask of a node.
 
-use std::{io, sync::Arc, time::Duration};
+use std::{io, sync::Arc};
 
 use bytes::Bytes;
 use futures::{
     FutureExt, StreamExt,
     stream::{self, BoxStream},
 };
-use tokio::{fs::File, task::spawn_blocking, time::timeout};
+use tokio::fs::File;
 use tokio_util::io::ReaderStream;
 use vs_core::{error::Failure, id::NodeId};
 use vs_wire::v1;
@@ -16,16 +16,13 @@ use vsd_core_state::meta::{Command, LibraryCommand};
 
 use crate::{
     doctor::{
-        check::Check, cluster_checks, disk_checks, health::Health, journal_checks, node_checks,
-        read_check, safety::Safety,
+        check::Check, cluster_checks, failed_checks, health::Health, journal_checks, read_check,
+        safety::Safety,
     },
     node::Node,
     status::events,
     upgrade::timer::UpgradeTimer,
 };
-
-/// How long the checks of the disks may take.
-const DISK_TIMEOUT: Duration = Duration::from_secs(15);
 
 const SNAPSHOT_BLOCK_BYTES: usize = 256 << 10;
 
@@ -56,20 +53,7 @@ impl OperationsService {
     /// The checks of this node. With `fix` it corrects what it safely can.
     #[boxed]
     pub async fn check_this_node(&self, call: &Call, fix: bool) -> Vec<v1::Check> {
-        let config = self.config.clone();
-        let checking = spawn_blocking(move || disk_checks::run(&config));
-        let mut checks = match timeout(DISK_TIMEOUT, checking).await {
-            Ok(Ok(checks)) => checks,
-            failed => {
-                if let Ok(Err(error)) = failed {
-                    tracing::error!(%error, "the disk check task failed");
-                }
-                let stalled = Check::new("disk-sync", "a disk is not responding");
-                vec![stalled.fail_if(true, "see `dmesg`, and replace the disk")]
-            }
-        };
-
-        checks.extend(node_checks::run(&self.config, &self.node, call, fix).await);
+        let checks = failed_checks::run(&self.config, &self.node, call, fix).await;
         checks.into_iter().map(Check::into_wire).collect()
     }
 

@@ -12,6 +12,8 @@ use vsd_library::{Library, videos::unstored_chunks::UnstoredChunks};
 use vsd_meta::Meta;
 use vsd_store::{maintenance::service::MaintenanceService, storage::store::ChunkStore};
 
+use crate::doctor::failed_checks::FailedChecks;
+
 /// Runs the cluster: its status, nodes, layouts, jobs and settings. It is cheap to clone.
 #[derive(Clone, Debug)]
 pub struct AdminService {
@@ -24,6 +26,7 @@ pub struct AdminService {
     pub store: Arc<ChunkStore>,
     pub disks: Arc<DiskKeeper>,
     pub given_up: Arc<GivenUpKeeper>,
+    pub failed_checks: FailedChecks,
     pub maintenance: MaintenanceService,
     pub repair: RepairService,
     pub library: Library,

@@ -8,6 +8,7 @@ use std::{
 use vs_client::{cli::file_system::FailureDomains, connect::traffic};
 use vs_core::unit::millis;
 use vs_wire::v1;
+use vsd_admin::doctor::failed_checks::FailedChecks;
 use vsd_base::config::Config;
 use vsd_cluster::{disks::keeper::DiskKeeper, journal::given_up::keeper::GivenUpKeeper};
 use vsd_core_media::encode::transcript::Transcriber;
@@ -19,13 +20,20 @@ use vsd_store::storage::{key_file::key_file, reserve::MetaReserve, store::ChunkS
 
 use crate::port::gate::Gate;
 
+/// The parts of a node that add to its report.
+#[derive(Clone)]
+pub(super) struct Reporters {
+    pub(super) disks: Arc<DiskKeeper>,
+    pub(super) given_up: Arc<GivenUpKeeper>,
+    pub(super) presence: Arc<Presence>,
+    pub(super) failed_checks: FailedChecks,
+}
+
 /// What this node reports of its disks and roles.
 pub(super) fn local_node_info(
     store: &Arc<ChunkStore>,
-    disks: Arc<DiskKeeper>,
-    given_up: Arc<GivenUpKeeper>,
+    Reporters { disks, given_up, presence, failed_checks }: Reporters,
     reserve: &Arc<MetaReserve>,
-    presence: Arc<Presence>,
     gate: Weak<Gate>,
     config: &Config,
 ) -> NodeInfoSource {
@@ -56,6 +64,7 @@ pub(super) fn local_node_info(
             written_bytes: stats.iter().map(|(_, stats)| stats.written_bytes).sum(),
             requests: gate.upgrade().map_or(0, |gate| gate.client_requests()),
         };
+        let disk_findings = store.findings();
         let report = v1::NodeReport {
             activity: Some(activity),
             disks: Some(disks),
@@ -65,8 +74,10 @@ pub(super) fn local_node_info(
                 .iter()
                 .map(|dir| dir.path.display().to_string())
                 .collect(),
-            storage_faults: store.faults(),
-            storage_warnings: store.warnings(),
+            storage_faults: sentences(&disk_findings, true),
+            storage_warnings: sentences(&disk_findings, false),
+            disk_findings,
+            failed_checks: failed_checks.names(),
             encrypts,
             gateway_url: gateway_url.clone(),
             filling_percent: store.filling_percent(),
@@ -92,4 +103,10 @@ pub(super) fn local_node_info(
             ..v1::NodeInfo::default()
         }
     })
+}
+
+/// The sentences of the findings that are faults, or of the others.
+fn sentences(findings: &[v1::DiskFinding], are_faults: bool) -> Vec<String> {
+    let meant = findings.iter().filter(|finding| finding.is_fault() == are_faults);
+    meant.map(|finding| finding.what.clone()).collect()
 }

@@ -6,7 +6,6 @@ use vs_core::error::Failure;
 use vsd_access::{accounts, logins::Logins, service::AccessService};
 use vsd_admin::{
     doctor::{
-        cluster_checks::problems,
         health::Health,
         probes::{self, Probes},
     },
@@ -98,7 +97,7 @@ fn probes_of(node: Node, scrape: Scrape) -> Probes {
         ready: Arc::new(move || store.ready()),
         problems: Arc::new(move |caller| {
             let node = node.clone();
-            Box::pin(async move { Ok(problems(&Health::of(&node, &caller).await?)) })
+            Box::pin(async move { Ok(Health::of(&node, &caller).await?.failures()) })
         }),
         metrics: Arc::new(move || Box::pin(scrape.clone().metrics())),
     }

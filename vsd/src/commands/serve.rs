@@ -15,7 +15,11 @@ use vs_client::{
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
 use vsd_access::{logins::Logins, switch};
-use vsd_admin::{node::Node, upgrade::timer::UpgradeTimer};
+use vsd_admin::{
+    doctor::failed_checks::{self, FailedChecks},
+    node::Node,
+    upgrade::timer::UpgradeTimer,
+};
 use vsd_base::{
     config::{Config, RememberedAddresses, node_spec},
     logging::init_logging,
@@ -62,7 +66,6 @@ use vsd_library::{
     encode::EncodeTasks,
     upload::sessions::{Uploader, UploaderOptions},
 };
-use vsd_live::presence::Presence;
 use vsd_meta::{
     Meta,
     sealing::SealingKeys,
@@ -86,7 +89,7 @@ use vsd_store::{
 use super::{
     file_owner::{FileOwner, check_access},
     migration::{check_raft_runs, unnoticed_disk_fault, wait_until_migrated},
-    node_info::local_node_info,
+    node_info::{Reporters, local_node_info},
     routers::{NodeCounters, routers},
     services::{Parts, start_services},
     timing::{heartbeat_interval, timing_from_environment},
@@ -335,17 +338,15 @@ impl RunningNode {
             journaled,
             &given_up,
         );
-        let presence = Arc::new(Presence::default());
-        let disks = DiskKeeper::new(meta.clone(), store.clone(), config.storage.clone());
-        meta.set_node_info_source(local_node_info(
-            &store,
-            disks.clone(),
-            given_up.clone(),
-            reserve,
-            presence.clone(),
-            Arc::downgrade(gate),
-            config,
-        ));
+        let reporters = Reporters {
+            disks: DiskKeeper::new(meta.clone(), store.clone(), config.storage.clone()),
+            given_up: given_up.clone(),
+            presence: Arc::default(),
+            failed_checks: FailedChecks::default(),
+        };
+        let info =
+            local_node_info(&store, reporters.clone(), reserve, Arc::downgrade(gate), config);
+        meta.set_node_info_source(info);
 
         let buckets = Arc::new(Buckets::new(meta.clone()));
         let new_client = || ChunkClient::with_local_address(meta.connector(), source_ip(config));
@@ -383,9 +384,7 @@ impl RunningNode {
             chunks,
             key,
             repairer,
-            presence,
-            disks,
-            given_up,
+            reporters,
         };
         let (node, encoding) = start_services(config, parts)?;
 
@@ -474,6 +473,7 @@ fn spawn_background(
     let tasks = [
         tokio::spawn(switch::keep_following(config.clone(), meta.clone())),
         tokio::spawn(upgrade.run()),
+        tokio::spawn(failed_checks::keep_checking(config.clone(), node.clone())),
         tokio::spawn(node.admin.disks.clone().keep_counting()),
         tokio::spawn(node.admin.disks.clone().keep_reconciling()),
         tokio::spawn(node.admin.disks.clone().keep_searching_damage()),

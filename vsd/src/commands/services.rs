@@ -9,8 +9,6 @@ use vsd_admin::{backup::nightly::BackupScheduler, node::Node, service::AdminServ
 use vsd_base::{config::Config, system::wall_ms};
 use vsd_cluster::{
     DaemonHost,
-    disks::keeper::DiskKeeper,
-    journal::given_up::keeper::GivenUpKeeper,
     repair::{executor::RepairerHandle, service::RepairService},
     tier::{reader::TierReader, service::TierService},
 };
@@ -25,17 +23,17 @@ use vsd_library::{
     upload::sessions::Uploader,
     videos::{reader::NodeReader, unstored_chunks::UnstoredChunks},
 };
-use vsd_live::{presence::Presence, service::LiveService};
+use vsd_live::service::LiveService;
 use vsd_meta::Meta;
 use vsd_search::service::SearchService;
 use vsd_store::{maintenance::service::MaintenanceService, storage::store::ChunkStore};
+
+use super::node_info::Reporters;
 
 /// What runs below the services of a node, and is stopped after them.
 pub(super) struct Parts {
     pub(super) meta: Meta,
     pub(super) store: Arc<ChunkStore>,
-    pub(super) disks: Arc<DiskKeeper>,
-    pub(super) given_up: Arc<GivenUpKeeper>,
     pub(super) maintenance: MaintenanceService,
     pub(super) host: Arc<DaemonHost>,
     /// Reads chunks from other nodes.
@@ -44,7 +42,7 @@ pub(super) struct Parts {
     pub(super) key: Option<StorageKey>,
     pub(super) repairer: RepairerHandle,
     pub(super) uploader: Uploader,
-    pub(super) presence: Arc<Presence>,
+    pub(super) reporters: Reporters,
     /// True once the daemon stops.
     pub(super) shutdown: watch::Receiver<bool>,
 }
@@ -57,15 +55,13 @@ pub(super) fn start_services(
     let Parts {
         meta,
         store,
-        disks,
-        given_up,
+        reporters: Reporters { disks, given_up, presence, failed_checks },
         maintenance,
         host,
         chunks,
         key,
         repairer,
         uploader,
-        presence,
         shutdown,
     } = parts;
     let id = meta.node();
@@ -94,6 +90,7 @@ pub(super) fn start_services(
         maintenance,
         disks,
         given_up,
+        failed_checks,
         repair: RepairService { meta: meta.clone(), node: id, repairer },
         library: library.clone(),
         unstored_chunks: UnstoredChunks::new(library.clone(), reader.clone()),

@@ -18,7 +18,8 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) fn watch(library: Library) -> BoxStream<'static, String> {
     let answers = stream::unfold((library, Duration::ZERO), |(library, pause)| async move {
         tokio::time::sleep(pause).await;
-        let request = v1::StatusRequest { consistency: v1::Consistency::Stale.into(), only_versions: false };
+        let request =
+            v1::StatusRequest { consistency: v1::Consistency::Stale.into(), only_versions: false };
         let status = library.cluster.query(TIMEOUT, request, rpc!(admin.status)).await;
         Some((status.ok().map(|status| status.value.banner), (library, INTERVAL)))
     });

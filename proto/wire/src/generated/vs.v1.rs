@@ -2399,10 +2399,10 @@ pub struct NodeReport {
     /// Chunk directories of its configuration that it cannot use.
     #[prost(string, repeated, tag = "1")]
     pub unusable_dirs: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// What keeps a chunk directory from working, as sentences.
+    /// The `what` of those `disk_findings` that keep a chunk directory from working.
     #[prost(string, repeated, tag = "2")]
     pub storage_faults: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// What else should be looked at.
+    /// The `what` of the other `disk_findings`.
     #[prost(string, repeated, tag = "3")]
     pub storage_warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// Whether the node has a key for encryption at rest.
@@ -2438,6 +2438,89 @@ pub struct NodeReport {
     pub activity: ::core::option::Option<Activity>,
     #[prost(message, optional, tag = "15")]
     pub given_up: ::core::option::Option<GivenUpReport>,
+    #[prost(message, repeated, tag = "16")]
+    pub disk_findings: ::prost::alloc::vec::Vec<DiskFinding>,
+    /// The names of its checks of `vsctl doctor` that failed when they last ran.
+    #[prost(string, repeated, tag = "17")]
+    pub failed_checks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Something that is wrong with one chunk directory.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DiskFinding {
+    #[prost(enumeration = "disk_finding::Kind", tag = "1")]
+    pub kind: i32,
+    #[prost(string, tag = "2")]
+    pub path: ::prost::alloc::string::String,
+    /// A sentence for people.
+    #[prost(string, tag = "3")]
+    pub what: ::prost::alloc::string::String,
+}
+/// Nested message and enum types in `DiskFinding`.
+pub mod disk_finding {
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Kind {
+        Unspecified = 0,
+        /// The node could not open it at its start.
+        Unusable = 1,
+        ReadOnly = 2,
+        NotResponding = 3,
+        /// It was removed, renamed or unmounted.
+        Gone = 4,
+        Slow = 5,
+        NearlyFull = 6,
+        /// Something has removed chunk files, and their chunks were rewritten.
+        FilesRescued = 7,
+        /// Something has removed chunk files, and their chunks are marked as damaged.
+        FilesLost = 8,
+        DamagedChunks = 9,
+    }
+    impl Kind {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "KIND_UNSPECIFIED",
+                Self::Unusable => "KIND_UNUSABLE",
+                Self::ReadOnly => "KIND_READ_ONLY",
+                Self::NotResponding => "KIND_NOT_RESPONDING",
+                Self::Gone => "KIND_GONE",
+                Self::Slow => "KIND_SLOW",
+                Self::NearlyFull => "KIND_NEARLY_FULL",
+                Self::FilesRescued => "KIND_FILES_RESCUED",
+                Self::FilesLost => "KIND_FILES_LOST",
+                Self::DamagedChunks => "KIND_DAMAGED_CHUNKS",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "KIND_UNSPECIFIED" => Some(Self::Unspecified),
+                "KIND_UNUSABLE" => Some(Self::Unusable),
+                "KIND_READ_ONLY" => Some(Self::ReadOnly),
+                "KIND_NOT_RESPONDING" => Some(Self::NotResponding),
+                "KIND_GONE" => Some(Self::Gone),
+                "KIND_SLOW" => Some(Self::Slow),
+                "KIND_NEARLY_FULL" => Some(Self::NearlyFull),
+                "KIND_FILES_RESCUED" => Some(Self::FilesRescued),
+                "KIND_FILES_LOST" => Some(Self::FilesLost),
+                "KIND_DAMAGED_CHUNKS" => Some(Self::DamagedChunks),
+                _ => None,
+            }
+        }
+    }
 }
 /// What a node keeps of histories that a recovery has given up, until an admin releases it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

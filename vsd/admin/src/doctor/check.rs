@@ -7,7 +7,7 @@ use crate::status::problems::{Problem, Severity, Subject};
 /// One check, and what it has found.
 #[derive(Debug)]
 pub struct Check {
-    name: &'static str,
+    pub(super) name: &'static str,
     /// None if all is well.
     severity: Option<Severity>,
     /// Whether something could not be checked.

@@ -1,5 +1,5 @@
 //! The checks of the whole cluster: its [problems](crate::status::problems), and advice on what it
-//! should have. Those that fail are what `/healthz` reports.
+//! should have. Only a problem makes one of them fail.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -22,12 +22,11 @@ use super::{
 };
 use crate::{
     node::Node,
-    status::{backup_problems::ago, problems::Subject},
+    status::{backup_problems::ago, problems::Subject, room},
 };
 
 const DAY: Duration = Duration::from_secs(86_400);
 const DISK_DAYS_WARN: u32 = 30;
-const DISK_DAYS_FAIL: u32 = 7;
 /// Entries that a member may be behind the leader.
 const LAG_MAX: u64 = 1_000;
 /// How many voters, storage nodes and zones a cluster should have. With fewer, one failure stops
@@ -36,12 +35,6 @@ const REDUNDANT_COUNT: usize = 3;
 const NOT_COUNTED: &str = "not every node has counted the copies on its disks";
 const NO_LEADER: &str =
     "this check requires a leader; run `vsctl cluster status --stale` for this node's view";
-
-/// What should page an operator.
-pub fn problems(health: &Health) -> Vec<v1::Check> {
-    let all = availability(health).into_iter().chain(data(health)).chain([repair(health)]);
-    all.filter(Check::has_failed).map(Check::into_wire).collect()
-}
 
 /// All checks of the cluster. With `fix`, paused repair and rebalancing are resumed.
 pub(crate) async fn run(health: &Health, node: &Node, call: &Call, fix: bool) -> Vec<Check> {
@@ -177,25 +170,19 @@ fn data(health: &Health) -> [Check; 10] {
         Some((ref repair, _)) => health
             .check(Subject::Redundancy, "every chunk has all its replicas")
             .unknown_if(repair.last_pass_at_ms.is_none(), "the chunks have not been counted yet"),
-        None => Check::new("redundancy", "unknown: no leader is reachable")
-            .fail_if(true, "vsctl cluster status --stale"),
+        None => health.check(Subject::Redundancy, "").unknown_if(true, NO_LEADER),
     };
 
     let losses = health.status.survivable_losses;
     let survival = losses.map(|losses| vs_json::cluster::survival(losses.into(), 0));
 
-    let is_below = |days: u32| health.disk_left.is_some_and(|left| left < DAY * days);
-    let left =
-        health.disk_left.map_or("nothing was uploaded in the last 30 days".to_owned(), |left| {
-            format!(
-                "enough space for {} at the recent upload rate",
-                counted(left.as_secs() / DAY.as_secs(), "day")
-            )
-        });
+    let is_filling = health.disk_left.is_some_and(|left| left < DAY * DISK_DAYS_WARN);
+    let left = health
+        .disk_left
+        .map_or("nothing was uploaded in the last 30 days".to_owned(), room::describe);
     let mirror = Some(health.status.disk_survival.as_str())
         .filter(|it| !it.is_empty())
         .unwrap_or("no mirror is degraded");
-    let more_room = "add a disk or a node, or empty the trash: `vsctl df`";
     let may_have_several_disks = health.disk_reports().flatten().any(|disks| {
         disks.copies.is_none()
             && disks.dirs.len() > 1
@@ -228,9 +215,7 @@ fn data(health: &Health) -> [Check; 10] {
             ),
         health.check(Subject::Metadata, "no replica mismatches or journal errors detected"),
         health.check(Subject::Encryption, "either on or off on all nodes"),
-        Check::new("disk-days", left)
-            .fail_if(is_below(DISK_DAYS_FAIL), more_room)
-            .warn_if(is_below(DISK_DAYS_WARN), more_room),
+        health.check(Subject::DiskDays, left).warn_if(is_filling, room::MORE_ROOM),
     ]
 }
 

@@ -23,16 +23,10 @@ use crate::{
     status::{
         backup_problems::of_nightly,
         backup_schedule,
-        problems::{Problem, REPLICAS, Subject},
+        problems::{Problem, Severity, Subject},
         report::Survey,
     },
 };
-
-/// The period whose uploads tell how fast the disks fill.
-const GROWTH_WINDOW: Duration = Duration::from_secs(30 * 86_400);
-/// The shortest such period. A younger library counts its own age, but no less than this, because
-/// its first import is not a daily rate.
-const GROWTH_WINDOW_MIN: Duration = Duration::from_secs(7 * 86_400);
 
 /// What the checks and the metrics of the cluster are computed from.
 #[derive(Debug)]
@@ -63,37 +57,17 @@ impl Health {
     /// Surveys the cluster. Problems name only videos that the caller may see.
     #[boxed]
     pub async fn of(node: &Node, caller: &Caller) -> Result<Self, Failure> {
-        let Survey { mut status, work: moves, problems } = node.admin.survey(caller).await?;
+        let Survey { mut status, work: moves, disk_left, problems } =
+            node.admin.survey(caller).await?;
         status.nodes.retain(|node| !node.is_removed());
         let cluster = status.cluster.take().unwrap_or_default();
 
         let (state, catalog) = node.meta.catalog().await?;
         let view = state.view();
         let notes = view.notes()?;
-        let now = view.cluster_time()?;
-
-        // The rate of growth is the size of the recent assets, divided by the window.
-        let mut window = GROWTH_WINDOW_MIN;
-        let mut grown_bytes = 0_u64;
-        for (_, asset, _) in catalog.assets() {
-            let age = Duration::from_millis(now.0.saturating_sub(asset.facts.created_at.0));
-            window = window.max(age.min(GROWTH_WINDOW));
-            grown_bytes += if age < GROWTH_WINDOW { asset.physical_bytes } else { 0 };
-        }
-
-        // The time left is the room on the nodes that take chunks, divided by that rate.
-        let is_away =
-            |node: &v1::NodeInfo| matches!(node.status(), NodeState::Down | NodeState::Draining);
-        let storing = status.nodes.iter().filter(|node| node.weight_milli > 0 && !is_away(node));
-        let room_bytes =
-            usable_room_bytes(storing.filter_map(|node| node.disk_room_bytes).collect());
-        let left_s = room_bytes.and_then(|room| {
-            (u128::from(room) * u128::from(window.as_secs())).checked_div(grown_bytes.into())
-        });
 
         Ok(Self {
-            disk_left: left_s
-                .map(|seconds| Duration::from_secs(seconds.try_into().unwrap_or(u64::MAX))),
+            disk_left,
             backup_ms: notes.backup_ms,
             backups: notes.backups,
             shrunk_ms: notes.shrunk_ms,
@@ -114,6 +88,17 @@ impl Health {
     /// The check of one subject. `detail` is for when the subject has no problem.
     pub fn check(&self, subject: Subject, detail: impl Into<String>) -> Check {
         Check::of(subject, &self.problems, detail)
+    }
+
+    /// What should page an operator: a check for each subject of which a problem is a failure.
+    pub fn failures(&self) -> Vec<v1::Check> {
+        let mut subjects = Vec::new();
+        for problem in self.problems.iter().filter(|it| it.severity == Severity::Failure) {
+            if !subjects.contains(&problem.subject) {
+                subjects.push(problem.subject);
+            }
+        }
+        subjects.into_iter().map(|subject| self.check(subject, "").into_wire()).collect()
     }
 
     /// Returns the report of each member's disks, or `None` for one that has sent none.
@@ -263,32 +248,4 @@ fn disk_metrics(nodes: &[v1::NodeInfo], to: &mut Metrics) {
         "Single-copy videos that span multiple disks.",
         reports().map(|disks| disks.scattered_videos).sum(),
     );
-}
-
-/// The room that replicas can fill, given that of each node. No node takes two replicas of a chunk.
-fn usable_room_bytes(mut rooms: Vec<u64>) -> Option<u64> {
-    rooms.sort_unstable();
-    let copies = rooms.len().min(REPLICAS);
-
-    // Whatever the largest nodes take, the others have to hold the remaining replicas.
-    let without = |largest: usize| {
-        let others = rooms[..rooms.len() - largest].iter().copied().fold(0, u64::saturating_add);
-        (others / (copies - largest) as u64).saturating_mul(copies as u64)
-    };
-    (0..copies).map(without).min()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_large_node_adds_only_the_room_that_the_others_can_match() {
-        let usable =
-            [&[][..], &[7], &[8_000, 100, 8_000], &[300, 300, 300, 300], &[9_000, 100, 100, 100]];
-        assert_eq!(
-            usable.map(|rooms| usable_room_bytes(rooms.to_vec())),
-            [None, Some(7), Some(300), Some(1_200), Some(450)]
-        );
-    }
 }

@@ -5,6 +5,7 @@ mod backup_checks;
 pub(crate) mod check;
 pub mod cluster_checks;
 pub(crate) mod disk_checks;
+pub mod failed_checks;
 pub mod health;
 pub(crate) mod journal_checks;
 mod killed_check;

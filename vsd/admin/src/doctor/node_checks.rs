@@ -28,6 +28,8 @@ use super::{
 };
 use crate::{node::Node, status::problems::STORAGE_FAULT_REMEDY};
 
+/// The name of the check of the chunk directories.
+pub(super) const DIRS: &str = "storage-dirs";
 /// The open files that a node needs for connections and the metadata, besides one for each
 /// superblock.
 const SPARE_FILES_MIN: u64 = 8_192;
@@ -67,7 +69,8 @@ fn sum(node: &Node, of: fn(&Stats) -> u64) -> u64 {
 }
 
 fn storage(config: &Config, node: &Node) -> [Check; 3] {
-    let unusable = node.store.faults();
+    let faults = node.store.findings().into_iter().filter(v1::DiskFinding::is_fault);
+    let unusable = Vec::from_iter(faults.map(|fault| fault.what));
     let damaged: u64 = node.store.dirs().iter().map(|dir| node.store.unrepaired_chunks(dir)).sum();
 
     let spool = node.uploader.spool();
@@ -89,7 +92,7 @@ fn storage(config: &Config, node: &Node) -> [Check; 3] {
     };
 
     [
-        Check::new("storage-dirs", list_or(&unusable, "all writable"))
+        Check::new(DIRS, list_or(&unusable, "all writable"))
             .fail_if(!unusable.is_empty(), STORAGE_FAULT_REMEDY),
         Check::new(
             "damaged-copies",

@@ -13,7 +13,7 @@ use vs_wire::v1::{
 };
 use vsd_base::rpc::{Reply, answer, reply, split, status};
 
-use crate::{status::report::versions, service::AdminService};
+use crate::{service::AdminService, status::report::versions};
 
 /// A watcher gets a message at least this often.
 const WATCH_HEARTBEAT: Duration = Duration::from_secs(1);
@@ -28,9 +28,9 @@ impl Admin for AdminService {
     async fn status(&self, request: Request<v1::StatusRequest>) -> Reply<v1::StatusResponse> {
         let (call, request) = split(request)?;
         if request.only_versions {
- return reply(versions(&self.meta.local().view()));
- }
- reply(self.build_status(&call.caller, request.consistency()).await)
+            return reply(versions(&self.meta.local().view()));
+        }
+        reply(self.build_status(&call.caller, request.consistency()).await)
     }
 
     async fn list_nodes(

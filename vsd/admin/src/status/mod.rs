@@ -9,4 +9,5 @@ pub mod problems;
 mod publish;
 pub(crate) mod redundancy_issues;
 pub mod report;
+pub(crate) mod room;
 pub(crate) mod survival;

@@ -16,7 +16,10 @@ use vs_core::{
     text::{counted, shell_quote},
     unit::{duration_in_words, human_bytes},
 };
-use vs_wire::{WorkStatus, v1};
+use vs_wire::{
+    WorkStatus,
+    v1::{self, disk_finding::Kind},
+};
 use vsd_core_cluster::repair::waiting::is_waiting_list;
 use vsd_core_state::meta::{
     TableError, View,
@@ -32,6 +35,10 @@ pub(crate) const REPLICAS: usize = 3;
 pub(crate) const STORAGE_FAULT_REMEDY: &str = "mount or replace the disk, or remove it from storage.dirs; \
      after a failed sync, stop vsd and run `vsd fsck --deep --fix`";
 
+/// The checks that fail for what an owner may have chosen, such as `--insecure`. As standing failures they would stop the
+/// heartbeat, and so hide that the machine has died.
+const CHOSEN_RISKS: [&str; 2] = ["exposure", "memory-file-system"];
+
 /// The check of `vsctl doctor` that a problem belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Subject {
@@ -40,6 +47,8 @@ pub enum Subject {
     Voters,
     Metadata,
     Disks,
+    DiskDays,
+    NodeChecks,
     Mirror,
     Scattered,
     Backup,
@@ -69,6 +78,8 @@ impl Subject {
             Self::Voters => "voters",
             Self::Metadata => "metadata",
             Self::Disks => "disks",
+            Self::DiskDays => "disk-days",
+            Self::NodeChecks => "node-checks",
             Self::Mirror => "mirror",
             Self::Scattered => "scattered",
             Self::Backup => "backup",
@@ -255,14 +266,9 @@ pub(crate) fn of_layout(placed_nodes: usize, members: &[&v1::NodeInfo]) -> Optio
 pub(crate) fn of_disks(node: &v1::NodeInfo, dirs: &[DirRecord]) -> Vec<Problem> {
     let id = NodeId(node.id);
     let dirs: Vec<_> = dirs.iter().filter(|dir| dir.node == id).collect();
-    // Each sentence has the path of its directory.
-    let path_in = |what: &str| {
-        let paths = dirs.iter().map(|dir| dir.path.as_str()).filter(|path| what.contains(path));
-        paths.max_by_key(|path| path.len()).unwrap_or_default()
-    };
-    let fault = |what: String| {
+    let fault = |path: &str, what: &str| {
         Problem::failure(Subject::Disks, format!("{id}: {what}"), STORAGE_FAULT_REMEDY)
-            .about(format!("{id} {}", path_in(&what)))
+            .about(format!("{id} {path}"))
     };
     let mut problems = Vec::new();
 
@@ -275,37 +281,57 @@ pub(crate) fn of_disks(node: &v1::NodeInfo, dirs: &[DirRecord]) -> Vec<Problem> 
             node.report.as_ref().is_none_or(|report| report.unusable_dirs.contains(&dir.path));
         match &dir.state {
             DirState::Missing if is_wanted && !is_replaced => {
-                problems.push(fault(format!("{} ({}) is missing", dir.id, dir.path)))
+                problems.push(fault(&dir.path, &format!("{} ({}) is missing", dir.id, dir.path)))
             }
             DirState::ReadOnly { reason } => {
                 let until = "until `vsd fsck --deep --fix` verifies it";
-                problems.push(fault(format!(
-                    "{} ({}) is read-only {until}: {reason}",
-                    dir.id, dir.path
-                )));
+                problems.push(fault(
+                    &dir.path,
+                    &format!("{} ({}) is read-only {until}: {reason}", dir.id, dir.path),
+                ));
             }
             DirState::Missing | DirState::Ok => {}
         }
     }
 
-    if let Some(report) = &node.report {
-        problems.extend(report.storage_faults.iter().cloned().map(fault));
-        let warning = |what: &String| {
-            // A disk that stays nearly full must not hide the next warning, and only figures and plurals change.
-            let wording = what.replace(|it: char| it.is_ascii_digit(), "");
-            let wording = wording.trim_end_matches('s');
-            Problem::warning(
-                Subject::Disks,
-                format!("{id}: {what}"),
-                if what.ends_with("% full") {
-                    "add a disk or free some space; see `vsctl df` and `vsctl disk ls`"
-                } else {
-                    "see `vsctl disk ls` and `vsctl scrub status`"
-                },
-            )
-            .about(format!("{id} {} {wording}", path_in(what)))
+    let Some(report) = &node.report else { return problems };
+    for finding @ v1::DiskFinding { path, what, .. } in &report.disk_findings {
+        if finding.is_fault() {
+            problems.push(fault(path, what));
+            continue;
+        }
+
+        let remedy = match finding.kind() {
+            Kind::NearlyFull => "add a disk or free some space; see `vsctl df` and `vsctl disk ls`",
+            _ => "see `vsctl disk ls` and `vsctl scrub status`",
         };
-        problems.extend(report.storage_warnings.iter().map(warning));
+        // A disk that stays nearly full must not hide the next warning.
+        let about = format!("{id} {path} {}", finding.kind().as_str_name());
+        problems
+            .push(Problem::warning(Subject::Disks, format!("{id}: {what}"), remedy).about(about));
+    }
+
+    // Nodes of command version 25 neither send findings nor pass them on, and an upgrade must not hide a dead disk.
+    if report.disk_findings.is_empty() {
+        problems.extend(report.storage_faults.iter().map(|what| fault("", what)));
+    }
+    problems
+}
+
+/// The checks of `vsctl doctor` that have failed on the nodes that are up.
+pub(crate) fn of_failed_checks(nodes: &[v1::NodeInfo]) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for node in nodes.iter().filter(|node| node.status().is_up()) {
+        let id = NodeId(node.id);
+        for check in node.report.iter().flat_map(|report| &report.failed_checks) {
+            let is_chosen = CHOSEN_RISKS.contains(&check.as_str());
+            let what = format!("{id} has failed the check {check}");
+            problems.push(Problem {
+                severity: if is_chosen { Severity::Warning } else { Severity::Failure },
+                ..Problem::warning(Subject::NodeChecks, what, "`vsctl doctor`")
+                    .about(format!("{id} {check}"))
+            });
+        }
     }
     problems
 }
@@ -581,5 +607,39 @@ mod tests {
 
         assert_eq!(severities(false), [Severity::Failure]);
         assert_eq!(severities(true), [Severity::Warning]);
+    }
+
+    fn node_with(report: v1::NodeReport) -> v1::NodeInfo {
+        v1::NodeInfo { id: 1, state: "up".to_owned(), report: Some(report), ..Default::default() }
+    }
+
+    #[test]
+    fn a_finding_is_judged_by_its_kind_and_not_by_its_words() {
+        let problem_of = |kind, what: &str| {
+            let finding = v1::DiskFinding::new(kind, "/mnt/a".as_ref(), what.to_owned());
+            let report = v1::NodeReport { disk_findings: vec![finding], ..Default::default() };
+            of_disks(&node_with(report), &[]).remove(0)
+        };
+
+        let full = problem_of(Kind::NearlyFull, "one");
+        assert!(full.remedy.starts_with("add a disk") && full.severity == Severity::Warning);
+        assert_eq!(problem_of(Kind::NearlyFull, "other").about, full.about);
+        assert_ne!(problem_of(Kind::Slow, "one").about, full.about);
+        assert_eq!(problem_of(Kind::Gone, "one").severity, Severity::Failure);
+    }
+
+    #[test]
+    fn a_fault_of_a_node_of_the_previous_release_is_a_failure() {
+        let storage_faults = vec!["d1 (/mnt/a) is not responding".to_owned()];
+        let node = node_with(v1::NodeReport { storage_faults, ..Default::default() });
+        assert_eq!(of_disks(&node, &[])[0].severity, Severity::Failure);
+    }
+
+    #[test]
+    fn a_failed_check_is_a_failure_unless_the_owner_may_have_chosen_it() {
+        let failed_checks = vec!["disk-smart".to_owned(), "exposure".to_owned()];
+        let node = node_with(v1::NodeReport { failed_checks, ..Default::default() });
+        let severities = Vec::from_iter(of_failed_checks(&[node]).iter().map(|it| it.severity));
+        assert_eq!(severities, [Severity::Failure, Severity::Warning]);
     }
 }

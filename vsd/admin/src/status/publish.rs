@@ -34,7 +34,7 @@ impl AdminService {
     }
 }
 
-fn to_list(Survey { status, work, problems }: Survey) -> ProblemList {
+fn to_list(Survey { status, work, problems, .. }: Survey) -> ProblemList {
     let has_surveyed_chunks = work.is_some_and(|(repair, _)| repair.last_pass_at_ms.is_some());
     let mut list = ProblemList {
         is_complete: has_surveyed_chunks && status.nodes.iter().all(is_known),

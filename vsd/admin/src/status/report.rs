@@ -26,7 +26,7 @@ use super::{
     disk_copies::{self, DiskSurvival},
     problems::{self, Problem},
     redundancy_issues::{DAMAGED_TITLES_MAX, RedundancyIssues},
-    survival,
+    room, survival,
 };
 use crate::service::AdminService;
 
@@ -40,6 +40,8 @@ pub struct Survey {
     pub status: v1::StatusResponse,
     /// The state of repair and of rebalancing, or `None` without a leader that answers.
     pub(crate) work: Option<(v1::RepairStatusResponse, v1::RebalanceStatusResponse)>,
+    /// The time until the disks are full, or `None` if nothing was uploaded lately.
+    pub(crate) disk_left: Option<Duration>,
     /// What is wrong, with the failures first.
     pub problems: Vec<Problem>,
 }
@@ -75,7 +77,7 @@ impl AdminService {
             cluster_id: view.cluster()?.map(|cluster| cluster.id.to_string()).unwrap_or_default(),
             nodes: self.meta.node_infos(&view)?,
             started_at_ms: self.started_ms,
- ..versions(&view)?
+            ..versions(&view)?
         };
 
         let mut problems = self.problems_of_nodes(&view, &cluster, &status.nodes)?;
@@ -110,7 +112,10 @@ impl AdminService {
             status.survivable_losses = survival::survivable_losses(repair, &catalog);
             status.videos_at_risk = repair.videos_at_risk;
         }
+        let disk_left = room::time_left(&catalog, view.cluster_time()?, &status.nodes);
         if may_count_all {
+            problems.extend(disk_left.and_then(room::problem));
+            problems.extend(problems::of_failed_checks(&status.nodes));
             problems.extend(problems::of_waiting_changes(&view.jobs(None, PAGE_ITEMS_MAX)?));
             let names = disk_copies::name_scattered(&status.nodes, &view, &visibility)?;
             problems.extend(disk_copies::problems(&status.nodes, &names));
@@ -133,7 +138,7 @@ impl AdminService {
             status.banner = problems::banner(&problems);
         }
         status.cluster = Some(cluster);
-        Ok(Survey { status, work, problems })
+        Ok(Survey { status, work, disk_left, problems })
     }
 
     fn problems_of_nodes(

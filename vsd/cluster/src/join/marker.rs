@@ -229,7 +229,8 @@ async fn living_member(marker: &NodeMarker) -> Option<&String> {
             Client::connect(&Connector::default(), std::slice::from_ref(addr), PROBE_TIMEOUT)
                 .await
                 .ok()?;
-        let request = v1::StatusRequest { consistency: v1::Consistency::Stale.into(), only_versions: false };
+        let request =
+            v1::StatusRequest { consistency: v1::Consistency::Stale.into(), only_versions: false };
         match call(PROBE_TIMEOUT, client.admin().status(request)).await {
             // it does not say which cluster it is, so it may be this one
             Err(failure) if failure.code == ErrorCode::Unauthenticated => Some(marker.cluster),

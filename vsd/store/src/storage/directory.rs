@@ -26,6 +26,7 @@ use std::{
 use bytes::Bytes;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use vs_core::{id::DirId, sync::lock, text::counted};
+use vs_wire::v1::{DiskFinding, disk_finding::Kind};
 use vsd_base::boxed;
 use vsd_core_engine::{
     copies::dirs::DirView,
@@ -641,48 +642,38 @@ impl<D: Disk + 'static> Directory<D> {
             .then_some(percent)
     }
 
-    /// Warnings for an operator.
-    pub fn warnings(&self) -> Vec<String> {
-        let id = self.id;
-        let path = self.path.display();
+    /// What is wrong with the directory, with the faults first.
+    pub fn findings(&self) -> Vec<DiskFinding> {
+        let name = format!("{} ({})", self.id, self.path.display());
+        let mut findings = Vec::new();
+        let mut add = |kind, what| findings.push(DiskFinding::new(kind, &self.path, what));
 
-        let mut notes = Vec::new();
-        if self.is_slow() {
-            notes.push(format!("{id} ({path}) is responding slowly"));
-        }
-        if let Some(percent) = self.filling_percent() {
-            notes.push(format!("the disk of {id} ({path}) is {percent} % full"));
-        }
-
-        let removed = [
-            (&self.counters.files_rescued, "were rewritten"),
-            (&self.counters.files_lost, "are marked as damaged"),
-        ];
-        for (files, outcome) in removed.into_iter().filter(|(files, _)| files.load(Relaxed) > 0) {
-            let files = counted(files.load(Relaxed), "chunk file");
-            notes.push(format!(
-                "something removed {files} from {id} ({path}); the chunks {outcome}"
-            ));
-        }
-        notes
-    }
-
-    /// What keeps the directory from working, as lines for an operator.
-    pub fn faults(&self) -> Vec<String> {
-        let id = self.id;
-        let path = self.path.display();
-
-        let mut faults = Vec::new();
         if let Some(why) = &self.stats().read_only_reason {
-            faults.push(format!("{id} ({path}) is now read-only: {why}"));
+            add(Kind::ReadOnly, format!("{name} is now read-only: {why}"));
         }
         if self.is_lost() {
-            faults.push(format!("{id} ({path}) is not responding"));
+            add(Kind::NotResponding, format!("{name} is not responding"));
         }
         if self.is_gone() {
-            faults.push(format!("{id} ({path}) was removed, renamed or unmounted"));
+            add(Kind::Gone, format!("{name} was removed, renamed or unmounted"));
         }
-        faults
+
+        if self.is_slow() {
+            add(Kind::Slow, format!("{name} is responding slowly"));
+        }
+        if let Some(percent) = self.filling_percent() {
+            add(Kind::NearlyFull, format!("the disk of {name} is {percent} % full"));
+        }
+        for (kind, files, outcome) in [
+            (Kind::FilesRescued, &self.counters.files_rescued, "were rewritten"),
+            (Kind::FilesLost, &self.counters.files_lost, "are marked as damaged"),
+        ] {
+            if let files @ 1.. = files.load(Relaxed) {
+                let files = counted(files, "chunk file");
+                add(kind, format!("something removed {files} from {name}; the chunks {outcome}"));
+            }
+        }
+        findings
     }
 }
 

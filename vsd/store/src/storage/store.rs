@@ -34,6 +34,7 @@ use vs_core::{
     text::counted,
     token_bucket::TokenBucket,
 };
+use vs_wire::v1::{DiskFinding, disk_finding::Kind};
 use vsd_base::{boxed, system::wall_ms};
 use vsd_core_engine::{
     copies::{
@@ -574,7 +575,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
 
     /// Ok if chunks can be stored; with warnings in any case.
     pub fn ready(&self) -> Result<Vec<String>, Vec<String>> {
-        let notes = [self.faults(), self.warnings()].concat();
+        let notes = self.findings().into_iter().map(|finding| finding.what).collect();
         if self.stats().iter().any(|(_, stats)| stats.read_only_reason.is_none()) {
             Ok(notes)
         } else {
@@ -598,34 +599,30 @@ impl<D: Disk + 'static> ChunkStore<D> {
         self.dirs.iter().map(|dir| dir.counters.get_bytes.load(Relaxed)).sum()
     }
 
-    /// Warnings for an operator.
-    pub fn warnings(&self) -> Vec<String> {
-        let mut warnings: Vec<_> = self.dirs.iter().flat_map(Directory::warnings).collect();
+    /// What is wrong with the directories, with the faults first.
+    pub fn findings(&self) -> Vec<DiskFinding> {
+        let mut findings = Vec::new();
+        for UnusableDir { path, why } in self.unusable.iter() {
+            let what = format!("{} is not in use: {why}", path.display());
+            findings.push(DiskFinding::new(Kind::Unusable, path, what));
+        }
+        findings.extend(self.dirs.iter().flat_map(Directory::findings));
+
         for dir in self.dirs.iter().filter(|dir| !dir.is_lost()) {
             if let damaged @ 1.. = self.unrepaired_chunks(dir) {
-                warnings.push(format!(
-                    "{} ({}) holds {}",
-                    dir.id(),
-                    dir.path().display(),
-                    counted(damaged, "damaged chunk")
-                ));
+                let chunks = counted(damaged, "damaged chunk");
+                let what = format!("{} ({}) holds {chunks}", dir.id(), dir.path().display());
+                findings.push(DiskFinding::new(Kind::DamagedChunks, dir.path(), what));
             }
         }
-        warnings
+
+        findings.sort_by_key(|finding| !finding.is_fault());
+        findings
     }
 
     /// How full the fullest disk is, while that is above the mark for a warning.
     pub fn filling_percent(&self) -> Option<u64> {
         self.dirs.iter().filter_map(Directory::filling_percent).max()
-    }
-
-    /// What keeps directories from working.
-    pub fn faults(&self) -> Vec<String> {
-        let unusable = self
-            .unusable
-            .iter()
-            .map(|unusable| format!("{} is not in use: {}", unusable.path.display(), unusable.why));
-        unusable.chain(self.dirs.iter().flat_map(Directory::faults)).collect()
     }
 }
 

@@ -353,7 +353,7 @@ async fn a_disk_that_spins_up_is_not_slow_and_its_read_is_waited_for() {
     });
     disks[0].wait_for_stalled();
     tokio::time::sleep(30 * slow_after).await;
-    let warnings = store.warnings();
+    let warnings = store.findings();
 
     disks[0].resume_calls();
     assert_eq!((read.await.expect("no panic"), warnings), (Some(bytes(0)), vec![]));
