@@ -191,9 +191,16 @@ impl Filler<'_> {
         .await?;
 
         let tracks = vec![self.list_holes(opened).await?];
-        self.propose(Command::Commit { upload, ballot, tracks, source: None, failure: None })
-            .await
-            .map(drop)
+        self.propose(Command::Commit {
+            upload,
+            ballot,
+            tracks,
+            source: None,
+            failure: None,
+            cause: None,
+        })
+        .await
+        .map(drop)
     }
 
     async fn store_original(&self, opened: Opened) -> BenchResult<Track> {

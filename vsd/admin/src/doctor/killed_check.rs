@@ -7,7 +7,7 @@ use vs_core::{
     text::{counted, sanitize},
 };
 use vsd_core_catalog::videos::Catalog;
-use vsd_core_media::upload::unplayable::UnplayableCause;
+use vsd_core_state::meta::table::UnplayableCause;
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{View, table::IngestStatus},
@@ -32,8 +32,8 @@ impl KilledVideos {
         let visibility = Visibility::new(view, caller)?;
         let mut found = Vec::new();
         for (id, asset, _) in catalog.assets() {
-            let IngestStatus::Failed { reason } = &asset.status else { continue };
-            if UnplayableCause::of(reason) != UnplayableCause::Killed {
+            let IngestStatus::Failed { reason, cause } = &asset.status else { continue };
+            if UnplayableCause::of_record(*cause, reason) != UnplayableCause::Killed {
                 continue;
             }
 

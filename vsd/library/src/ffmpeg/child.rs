@@ -34,7 +34,6 @@ use vsd_core_media::{
         host::ProcessError,
         probe::PROBE_ARGS,
         track_plan::{MediaPlan, plan_media},
-        unplayable::UnplayableCause,
     },
 };
 
@@ -412,7 +411,7 @@ async fn first_frames(media: &MediaConfig, input: &str) -> Result<Vec<u8>, Proce
 fn in_plain_words(error: ProcessError) -> ProcessError {
     match error {
         ProcessError::Failed(why) if why.contains("moov atom not found") => {
-            ProcessError::Failed(UnplayableCause::NoIndex.reason(HOW_TO_REPAIR))
+            ProcessError::Failed(format!("the recording has lost its index: {HOW_TO_REPAIR}"))
         }
         ProcessError::Failed(why) => ProcessError::Failed(why.replace(
             "the file: Invalid data found when processing input",

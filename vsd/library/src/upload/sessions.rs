@@ -41,7 +41,6 @@ use vsd_core_media::{
         lease::DeclinedUploads,
         segment::SEGMENT_BYTES_MAX,
         state::UploadState,
-        unplayable::UnplayableCause,
         warnings::{single_copy_warning, source_warnings},
     },
 };
@@ -49,8 +48,8 @@ use vsd_core_state::{
     meta::{
         View,
         table::{
-            AssetRecord, Role, SettingName, UploadEnd, UploadPhase, UploadRecord, VideoRecord,
-            uploads::RepairOutcome,
+            AssetRecord, Role, SettingName, UnplayableCause, UploadEnd, UploadPhase, UploadRecord,
+            VideoRecord, uploads::RepairOutcome,
         },
     },
     recorded::recorded_date,
@@ -454,21 +453,16 @@ fn fill_outcome(
     let state = session.state();
     let failure = match end {
         UploadEnd::Ready | UploadEnd::Duplicate { .. } | UploadEnd::Aborted => None,
-        UploadEnd::Unplayable { reason } => {
-            let code = match UnplayableCause::of(reason) {
+        UploadEnd::Unplayable { reason, cause } => {
+            let code = match UnplayableCause::of_record(*cause, reason) {
                 UnplayableCause::NoSpace => ErrorCode::NoSpace,
                 UnplayableCause::Killed => ErrorCode::Killed,
-                UnplayableCause::NoIndex | UnplayableCause::Unreadable => ErrorCode::MediaRejected,
+                UnplayableCause::Unreadable => ErrorCode::MediaRejected,
             };
             Some((code, reason.clone()))
         }
         UploadEnd::Failed { code, reason } => {
-            let reason = reason.to_string();
-            let code = match UnplayableCause::of(&reason) {
-                UnplayableCause::Killed => ErrorCode::Killed,
-                _ => code.parse().unwrap_or(ErrorCode::Internal),
-            };
-            Some((code, reason))
+            Some((code.parse().unwrap_or(ErrorCode::Internal), reason.to_string()))
         }
         UploadEnd::Expired => {
             Some((ErrorCode::NotFound, "it was not completed in time".to_owned()))

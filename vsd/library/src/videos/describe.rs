@@ -292,7 +292,7 @@ impl Library {
             IngestStatus::Uploading | IngestStatus::Processing => String::new(),
             IngestStatus::Ready if asset.damaged => damage_note(asset, context.caller),
             IngestStatus::Ready => Self::deferral_reason(view, asset, &context.policy)?,
-            IngestStatus::Failed { reason } => reason.clone(),
+            IngestStatus::Failed { reason, .. } => reason.clone(),
         })
     }
 }

@@ -146,7 +146,14 @@ impl TempSearch {
             put(ORIGINAL_TRACK, 1),
             fixture::original_stored(CONCERT, ballot, CONCERT),
             put("v0", 0),
-            Command::Commit { upload, ballot, tracks, source: Some(source), failure: None },
+            Command::Commit {
+                upload,
+                ballot,
+                tracks,
+                source: Some(source),
+                failure: None,
+                cause: None,
+            },
         ] {
             self.propose(command).await;
         }

@@ -40,7 +40,7 @@ use crate::upload::{
     index::index_commands,
     original::{Derivation, ExpectedFile, OriginalFile},
     truncation::check_end,
-    unplayable::UnplayableCause,
+    unplayable::Unplayable,
     writer::{ReplicaCheck, TrackWriter},
 };
 
@@ -119,16 +119,14 @@ async fn make_tracks<W: MediaHost>(
 
     ended.map_err(|stopped| match stopped {
         Interruption::Failed(failure) => failure,
-        Interruption::Killed(why) => {
-            Failure::new(ErrorCode::Busy, UnplayableCause::Killed.reason(&why))
-        }
+        Interruption::Killed(why) => Failure::new(ErrorCode::Busy, Unplayable::killed(&why).reason),
         Interruption::NewBallot => {
             Failure::new(ErrorCode::Busy, "a track failed after it was partially stored")
         }
     })?;
     // That says nothing about the file, so it must not count as probed.
     if conversion.was_stopped && !conversion.lost.is_empty() {
-        return Err(Failure::new(ErrorCode::Busy, conversion.why_lost()));
+        return Err(Failure::new(ErrorCode::Busy, conversion.why_lost().reason));
     }
     if revision.scope == Scope::All
         && let Some(why) = revision.why_worse(&conversion)

@@ -87,7 +87,7 @@ impl Revision<'_> {
         let has_lost_one =
             conversion.lost.iter().any(|(plan, _)| replaceable(&plan.track.name).is_some());
         if has_lost_one || !conversion.has_main_track() {
-            return Some(conversion.why_lost());
+            return Some(conversion.why_lost().reason);
         }
 
         let is_shorter = |new: &&Track| {

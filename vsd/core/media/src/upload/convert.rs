@@ -23,7 +23,7 @@ use super::{
     pass::{FinishedTrack, PassError, PassOutcome, TrackMaker, run_pass},
     remux::timeline::may_be_ordinary,
     track_plan::{MediaPlan, TrackPlan},
-    unplayable::UnplayableCause,
+    unplayable::Unplayable,
     writer::TrackWriter,
 };
 
@@ -63,7 +63,7 @@ pub(crate) struct Conversion {
     restarts: u32,
     was_killed: bool,
     /// Why no track is made, after ffmpeg was killed twice.
-    abandoned: Option<String>,
+    abandoned: Option<Unplayable>,
     pub(crate) made: Vec<FinishedTrack>,
     /// Streams that did not become a track, and why.
     pub(crate) lost: Vec<(TrackPlan, String)>,
@@ -251,7 +251,7 @@ impl Conversion {
         self.passes.clear();
         self.made.clear();
         self.lost.clear();
-        self.abandoned = Some(UnplayableCause::Killed.reason(&why));
+        self.abandoned = Some(Unplayable::killed(&why));
         Ok(())
     }
 
@@ -311,7 +311,7 @@ impl Conversion {
     }
 
     /// Why the lost tracks are lost, in one line.
-    pub(crate) fn why_lost(&self) -> String {
+    pub(crate) fn why_lost(&self) -> Unplayable {
         if let Some(why) = &self.abandoned {
             return why.clone();
         }
@@ -319,7 +319,7 @@ impl Conversion {
         let why = |(plan, why): &(TrackPlan, String)| {
             format!("{} {}: {why}", plan.track.kind.as_str(), plan.codec)
         };
-        self.lost.iter().map(why).collect::<Vec<_>>().join("; ")
+        Unplayable::unreadable(self.lost.iter().map(why).collect::<Vec<_>>().join("; "))
     }
 
     /// What the probe has found, with what making the tracks has revealed.

@@ -8,7 +8,7 @@ pub(crate) mod audio_mix;
 pub(crate) mod colours;
 pub(crate) mod convert;
 mod cutter;
-pub mod unplayable;
+pub(crate) mod unplayable;
 
 pub mod ffmpeg_args;
 pub mod file_streams;

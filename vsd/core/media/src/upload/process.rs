@@ -35,8 +35,8 @@ use vsd_core_cluster::{
 use vsd_core_state::meta::{
     Command, TableError,
     table::{
-        Reason, Rejection, Response, SettingName, SourceInfo, UploadPhase, UploadRecord,
-        assets::PROBE_REVISION,
+        Reason, Rejection, Response, SettingName, SourceInfo, UnplayableCause, UploadPhase,
+        UploadRecord, assets::PROBE_REVISION,
     },
 };
 
@@ -53,7 +53,7 @@ use super::{
     stored_part::StoredPart,
     track_plan::{MediaPlan, TrackPlan},
     truncation::check_end,
-    unplayable::UnplayableCause,
+    unplayable::Unplayable,
     upload_host::{Sharing, UploadHost},
     writer::{ChunkedSegment, ReplicaCheck, TrackWriter, WriteTarget},
 };
@@ -152,13 +152,14 @@ impl From<TableError> for AttemptError {
 }
 
 fn rejected(why: impl Into<String>) -> Failure {
-    // The code is stored, and so must be one that earlier releases know.
-    let why = why.into();
-    let code = match UnplayableCause::of(&why) {
-        UnplayableCause::Killed => ErrorCode::Internal,
-        _ => ErrorCode::MediaRejected,
-    };
-    Failure::new(code, "the file was rejected").because(why)
+    Failure::new(ErrorCode::MediaRejected, "the file was rejected").because(why.into())
+}
+
+fn rejected_as(Unplayable { cause, reason }: Unplayable) -> Failure {
+    match cause {
+        UnplayableCause::Killed => Failure { code: ErrorCode::Killed, ..rejected(reason) },
+        UnplayableCause::NoSpace | UnplayableCause::Unreadable => rejected(reason),
+    }
 }
 
 /// Processes an upload whose file is complete in the spool or stored, with retries, and renews its
@@ -392,7 +393,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             Ok(plan) => plan,
             Err(why) if self.is_stored() => return self.commit(Vec::new(), None, Some(why)).await,
             Err(why) if self.keeps_unprobed(&why) => return self.keep_unplayable(why).await,
-            Err(why) => return Err(AttemptError::Rejected(rejected(why))),
+            Err(why) => return Err(AttemptError::Rejected(rejected_as(why))),
         };
 
         check_end(self.host, &mut plan, self.bytes).await?;
@@ -517,7 +518,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
     }
 
     /// Stores a file that cannot be probed as the original of a failed video.
-    async fn keep_unplayable(&self, why: String) -> Result<(), AttemptError> {
+    async fn keep_unplayable(&self, why: Unplayable) -> Result<(), AttemptError> {
         let source = SourceInfo {
             container: "unknown".to_owned(),
             probe_revision: Some(PROBE_REVISION),
@@ -592,7 +593,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
     async fn probe(
         &self,
         history: &mut History,
-    ) -> Result<Result<MediaPlan, String>, AttemptError> {
+    ) -> Result<Result<MediaPlan, Unplayable>, AttemptError> {
         match unless_cancelled(self.host, self.host.probe()).await? {
             Ok(plan) => {
                 history.probe_crashes = 0;
@@ -601,7 +602,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             Err(ProcessError::NotRunnable(failure)) => Err(AttemptError::Retry(failure)),
             Err(ProcessError::Killed(why)) => match history.sharing {
                 Sharing::Shared => Err(AttemptError::Killed(why)),
-                Sharing::Alone => Ok(Err(UnplayableCause::Killed.reason(&why))),
+                Sharing::Alone => Ok(Err(Unplayable::killed(&why))),
             },
             Err(ProcessError::Crashed(why)) if history.probe_crashes < PROBE_CRASHES_MAX => {
                 history.probe_crashes += 1;
@@ -611,14 +612,14 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
                 ProcessError::Failed(why)
                 | ProcessError::TimedOut(why)
                 | ProcessError::Crashed(why),
-            ) => Ok(Err(why)),
+            ) => Ok(Err(Unplayable::unreadable(why))),
         }
     }
 
     /// Whether a file that could not be probed for this reason is stored all the same.
-    fn keeps_unprobed(&self, why: &str) -> bool {
+    fn keeps_unprobed(&self, why: &Unplayable) -> bool {
         let can_keep = self.record.options.keep_original && self.record.repair.target.is_none();
-        let is_blameless = UnplayableCause::of(why) == UnplayableCause::Killed;
+        let is_blameless = why.cause == UnplayableCause::Killed;
         self.record.keeps_unplayable || (is_blameless && can_keep)
     }
 
@@ -681,7 +682,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         if self.record.options.keep_original {
             self.commit(Vec::new(), Some(source), Some(why)).await
         } else {
-            Err(AttemptError::Rejected(rejected(why)))
+            Err(AttemptError::Rejected(rejected_as(why)))
         }
     }
 
@@ -724,13 +725,16 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         &self,
         tracks: Vec<Track>,
         source: Option<SourceInfo>,
-        failure: Option<String>,
+        failure: Option<Unplayable>,
     ) -> Result<(), AttemptError> {
-        let failure = failure.map(|why| why.chars().take(REASON_CHARS_MAX).collect());
+        let cause = failure.as_ref().map(|why| why.cause);
+        let failure = failure.map(|why| why.reason.chars().take(REASON_CHARS_MAX).collect());
         let upload = self.record.id;
         let ballot = self.ballot();
         self.host.review_audience().await?;
-        self.propose(Command::Commit { upload, ballot, tracks, source, failure }).await.map(drop)
+        self.propose(Command::Commit { upload, ballot, tracks, source, failure, cause })
+            .await
+            .map(drop)
     }
 
     /// Ends the upload as failed.
@@ -747,7 +751,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let reason = text_of(&failure);
         match self.reject(failure).await {
             Err(AttemptError::NotOurs) => {
-                self.commit(Vec::new(), None, Some(UnplayableCause::NoSpace.reason(&reason))).await
+                self.commit(Vec::new(), None, Some(Unplayable::without_room(&reason))).await
             }
             ended => ended,
         }

@@ -2,7 +2,7 @@
 //!
 //! Old entries are applied again after a crash, on a node that joins, and when a journal is recovered. Each must then have
 //! the effect that it had at first (CON-2), so a rule and its version stay for ever. Everything else runs only on a
-//! migrated library, which has all of these.
+//! migrated library, which has the rules of the previous release.
 
 use super::{
     table::upgrade::UpgradeRecord,
@@ -54,6 +54,8 @@ pub(super) enum Rule {
     ReplicatedParts,
     /// The times of snapshots, and what each recovery may have lost, are noted.
     RecoveryNotes,
+    /// A failed upload records its cause beside its reason.
+    FailureCauses,
 }
 
 impl Rule {
@@ -76,6 +78,7 @@ impl Rule {
             Self::Playlists => 21,
             Self::AcceptedSizes | Self::SettledDraftJobs | Self::LastingBreaks => 24,
             Self::ReplicatedParts | Self::RecoveryNotes => 25,
+            Self::FailureCauses => 26,
         }
     }
 

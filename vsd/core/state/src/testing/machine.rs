@@ -432,7 +432,14 @@ pub fn original_stored(n: u8, ballot: Ballot, content: u8) -> Command {
 }
 
 pub fn commit(n: u8, tracks: Vec<Track>, ballot: Ballot) -> Command {
-    Command::Commit { upload: upload_id(n), ballot, tracks, source: None, failure: None }
+    Command::Commit {
+        upload: upload_id(n),
+        ballot,
+        tracks,
+        source: None,
+        failure: None,
+        cause: None,
+    }
 }
 
 pub fn index_put(asset: AssetId, track: Hash) -> Command {

@@ -119,7 +119,14 @@ fn live(sim: &mut TestMeta, history: &History) -> AssetId {
     assert!(matches!(sim.run(stored), Response::Listed { .. }));
 
     let failure = Some("no tracks".to_owned());
-    sim.run(Command::Commit { upload, ballot, tracks: vec![], source: Some(source), failure });
+    sim.run(Command::Commit {
+        upload,
+        ballot,
+        tracks: vec![],
+        source: Some(source),
+        failure,
+        cause: None,
+    });
 
     // The rest of the history happens after the upload.
     after.iter().for_each(|nodes| set_layout(sim, nodes));

@@ -380,7 +380,7 @@ impl Comparison<'_> {
     fn report_status(&mut self, video: &VideoRecord, status: &IngestStatus) {
         match status {
             IngestStatus::Ready => self.report(EventType::VideoReady, about(video)),
-            IngestStatus::Failed { reason } => self.reports.push(Report {
+            IngestStatus::Failed { reason, .. } => self.reports.push(Report {
                 detail: Some(reason.clone()),
                 ..Report::new(EventType::VideoFailed, about(video))
             }),

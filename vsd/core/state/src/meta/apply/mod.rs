@@ -200,8 +200,8 @@ impl ApplyContext<'_, '_> {
                 self.original_stored(*upload, *ballot, source, track, sidecars)
             }
             IndexPut { asset, pages } => self.index_put(*asset, pages),
-            Commit { upload, ballot, tracks, source, failure } => {
-                self.commit(*upload, *ballot, tracks, source.as_ref(), failure.as_deref())
+            Commit { upload, ballot, tracks, source, failure, cause } => {
+                self.commit(*upload, *ballot, tracks, source.as_ref(), failure.as_deref(), *cause)
             }
             CommitDerived { upload, ballot, source, original, tracks } => {
                 self.commit_derived(*upload, *ballot, source, original, tracks)

@@ -17,6 +17,7 @@ use super::{
 use crate::meta::{
     replay_rules::Rule,
     table::{
+        UnplayableCause,
         assets::{
             AssetRecord, AssetState, Assets, Cleanup, CleanupCursor, Dedup, IngestStatus,
             SOURCE_STREAMS_MAX, SourceInfo, dedup_key,
@@ -86,6 +87,7 @@ impl ApplyContext<'_, '_> {
         tracks: &[Track],
         source: Option<&SourceInfo>,
         failure: Option<&str>,
+        cause: Option<UnplayableCause>,
     ) -> ApplyResult {
         if let Some(answer) = self.repeated_response(id, ballot)? {
             return Ok(answer);
@@ -93,8 +95,9 @@ impl ApplyContext<'_, '_> {
         let (mut upload, mut asset) = self.require_upload_writer(id, ballot)?;
         self.check_tracks(&asset, tracks, failure)?;
 
+        let cause = if self.view().follows(Rule::FailureCauses)? { cause } else { None };
         asset.status = match failure {
-            Some(reason) => IngestStatus::Failed { reason: reason.to_owned() },
+            Some(reason) => IngestStatus::Failed { reason: reason.to_owned(), cause },
             None => IngestStatus::Ready,
         };
         // The tracks go between the original and its sidecars.
@@ -124,7 +127,7 @@ impl ApplyContext<'_, '_> {
             _ => return reject(Reason::NotCommittable),
         }
 
-        self.finish_upload(upload, asset, failure)
+        self.finish_upload(upload, asset)
     }
 
     /// Makes the asset live with all its tracks and a derived original, and ends the upload.
@@ -164,7 +167,7 @@ impl ApplyContext<'_, '_> {
         }
         asset.status = IngestStatus::Ready;
         upload.video = self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes)?;
-        self.finish_upload(upload, asset, None)
+        self.finish_upload(upload, asset)
     }
 
     /// Refuses a track that is not the received file, or does not match its parts.
@@ -206,12 +209,7 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Stores the finished asset, records an event for each of its videos, and ends the upload.
-    fn finish_upload(
-        &mut self,
-        upload: UploadRecord,
-        mut asset: AssetRecord,
-        failure: Option<&str>,
-    ) -> ApplyResult {
+    fn finish_upload(&mut self, upload: UploadRecord, mut asset: AssetRecord) -> ApplyResult {
         // If too few nodes were up for stripes, the asset is replicated until the policy converts it.
         let has_parity = asset.tracks.iter().any(|track| track.parity_bytes > 0);
         if asset.has_uncoded_tracks() && !has_parity {
@@ -222,24 +220,28 @@ impl ApplyContext<'_, '_> {
         self.txn.put::<Assets>(&asset.id, &asset);
         self.txn.put::<Cleanup>(&asset.id, &CleanupCursor::default());
 
+        let end = match &asset.status {
+            IngestStatus::Failed { reason, cause } => {
+                UploadEnd::Unplayable { reason: reason.clone(), cause: *cause }
+            }
+            IngestStatus::Uploading | IngestStatus::Processing | IngestStatus::Ready => {
+                UploadEnd::Ready
+            }
+        };
         for shown in self.view().videos_of(asset.id, u32::MAX)? {
-            self.event(match failure {
-                Some(reason) => {
-                    EventKind::VideoFailed { video: shown.id, reason: reason.to_owned() }
+            self.event(match &end {
+                UploadEnd::Unplayable { reason, .. } => {
+                    EventKind::VideoFailed { video: shown.id, reason: reason.clone() }
                 }
-                None => EventKind::VideoReady { video: shown.id },
+                _ => EventKind::VideoReady { video: shown.id },
             })?;
         }
 
-        if failure.is_none() {
+        if end == UploadEnd::Ready {
             self.remake_renditions(&upload, asset.id)?;
         }
 
         let video = upload.video;
-        let end = match failure {
-            Some(reason) => UploadEnd::Unplayable { reason: reason.to_owned() },
-            None => UploadEnd::Ready,
-        };
         self.end_upload(upload, end)?;
         Ok(Response::Listed { video, asset: asset.id })
     }

@@ -248,7 +248,7 @@ impl ApplyContext<'_, '_> {
             self.close_recording(&mut asset, first.origin_ms)?;
             self.event(EventKind::VideoReady { video })?;
         } else {
-            asset.status = IngestStatus::Failed { reason: NOTHING_SENT.to_owned() };
+            asset.status = IngestStatus::Failed { reason: NOTHING_SENT.to_owned(), cause: None };
         }
         self.txn.put::<Assets>(&asset.id, &asset);
         Ok(())

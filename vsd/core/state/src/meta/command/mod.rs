@@ -45,6 +45,7 @@ use super::{
         tier::TierCommand,
     },
     table::{
+        UnplayableCause,
         accounts::VideoAccess,
         assets::SourceInfo,
         clients::ClientId,
@@ -251,6 +252,9 @@ pub enum Command {
         source: Option<SourceInfo>,
         #[serde(default)]
         failure: Option<String>,
+        /// The cause of `failure`. Earlier builds ignore it, so it is stored only from command version 26 on.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        cause: Option<UnplayableCause>,
     },
     /// All tracks are stored, and the original was rebuilt from them: the video is listed and
     /// ready, unless the library already has this content. `tracks` ends with the track `rest`.

@@ -28,6 +28,7 @@ use super::{
     jobs::is_zero,
     renditions::{RenditionRecord, rendition_of_draft},
     tiers::{ObjectHistory, TierAssignment},
+    unplayable::UnplayableCause,
     uploads::{Redundancy, TrackOptions, UploadRecord},
 };
 use crate::meta::{
@@ -77,6 +78,9 @@ pub enum IngestStatus {
     /// The original is stored and there will be no tracks.
     Failed {
         reason: String,
+        /// Read it with [`UnplayableCause::of_record`].
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        cause: Option<UnplayableCause>,
     },
 }
 
@@ -708,7 +712,7 @@ mod tests {
             has_automatic_job: true,
             id: AssetId(id),
             state: AssetState::Live,
-            status: IngestStatus::Failed { reason: text.to_owned() },
+            status: IngestStatus::Failed { reason: text.to_owned(), cause: None },
             damaged: number.is_multiple_of(2),
             version: Version(1),
             highest_version: Version(number),

@@ -14,6 +14,7 @@ use super::{
     accounts::{AccountRole, Principals, VideoAccess},
     clock::ClusterTime,
     rejection::Reason,
+    unplayable::UnplayableCause,
     videos::{FIRST_REVISION, VideoRecord},
 };
 use crate::meta::{
@@ -183,6 +184,9 @@ pub enum UploadEnd {
     /// The original is stored, without tracks.
     Unplayable {
         reason: String,
+        /// Read it with [`UnplayableCause::of_record`].
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        cause: Option<UnplayableCause>,
     },
     /// The library already had this content.
     Duplicate {

@@ -291,7 +291,14 @@ fn media_entries() -> Vec<CommandEntry> {
             sidecars,
         },
         index_put(AssetId(1), content_hash(1)),
-        Command::Commit { upload, ballot, tracks: vec![], source: Some(source), failure: None },
+        Command::Commit {
+            upload,
+            ballot,
+            tracks: vec![],
+            source: Some(source),
+            failure: None,
+            cause: None,
+        },
     ];
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
 }

@@ -61,6 +61,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
             tracks: Vec::new(),
             source: Some(source),
             failure: None,
+            cause: None,
         },
         Command::TrackCommit {
             asset: AssetId(1),

@@ -231,9 +231,13 @@ fn a_stored_original_survives_abort_and_expiry_and_can_be_committed_without_trac
         tracks: vec![],
         source: None,
         failure: Some("no keyframe".to_owned()),
+        cause: None,
     };
     assert_eq!(meta.run(failure), Response::Listed { video: video_id(1), asset });
-    assert_eq!(status(&meta, asset), IngestStatus::Failed { reason: "no keyframe".to_owned() });
+    assert_eq!(
+        status(&meta, asset),
+        IngestStatus::Failed { reason: "no keyframe".to_owned(), cause: None }
+    );
     assert_eq!(meta.view().head(asset).expect("readable").expect("live").tracks.len(), 1);
 }
 
@@ -423,6 +427,7 @@ fn upload_without_original_is_listed_with_its_tracks() {
         tracks: vec![],
         source: Some(SourceInfo::default()),
         failure: Some("no".to_owned()),
+        cause: None,
     };
     assert_eq!(code(&meta.run(nothing)), Some(ErrorCode::Conflict), "nothing would be stored");
 
@@ -432,6 +437,7 @@ fn upload_without_original_is_listed_with_its_tracks() {
         tracks: vec![track("v0", Ballot(1), 1, 1)],
         source: Some(SourceInfo::default()),
         failure: None,
+        cause: None,
     };
     assert_eq!(meta.run(whole), Response::Listed { video: video_id(1), asset });
     assert_eq!(

@@ -6,25 +6,55 @@ use uuid::Uuid;
 use vs_core::{
     error::ErrorCode,
     hash::Hash,
-    id::{AssetId, Epoch, NodeId, VideoId},
+    id::{AssetId, Ballot, Epoch, NodeId, VideoId},
     version::{COMMAND_VERSION, PREVIOUS_VERSION},
 };
 
 use crate::{
     meta::{
         Command, CommandEntry, Txn, UpgradeStep, UploadBegin, VideoMatch,
-        table::{JobKind, JobState, NodeSpec, Response, VideoRecord, rejection::Reason, videos},
+        table::{
+            IngestStatus, JobKind, JobState, NodeSpec, Response, UnplayableCause, VideoRecord,
+            rejection::Reason, videos,
+        },
     },
     testing::{
         TestMeta, begin, code, content_hash, index_put, join, removal, rotated_layout, spec,
-        video_id,
+        upload_id, video_id,
     },
 };
 
 /// What `golden/commands-v26.bin` holds.
 pub(super) fn entries() -> Vec<CommandEntry> {
-    let command = Command::VersionRaise { version: 26, skipped: [NodeId(2)].into() };
-    vec![CommandEntry { wall_ms: 1, client: None, command }]
+    let raise = Command::VersionRaise { version: 26, skipped: [NodeId(2)].into() };
+    [raise, killed_commit()]
+        .map(|command| CommandEntry { wall_ms: 1, client: None, command })
+        .into()
+}
+
+fn killed_commit() -> Command {
+    Command::Commit {
+        upload: upload_id(1),
+        ballot: Ballot(1),
+        tracks: Vec::new(),
+        source: None,
+        failure: Some("any words".to_owned()),
+        cause: Some(UnplayableCause::Killed),
+    }
+}
+
+#[test]
+fn the_cause_of_a_failure_is_stored_only_once_all_nodes_know_it() {
+    for (version, cause) in [(25, None), (26, Some(UnplayableCause::Killed))] {
+        let mut meta = TestMeta::at_version(version);
+        let asset = meta.open(begin(1));
+        meta.store_original(1, asset, Ballot(1), 1);
+
+        assert_eq!(code(&meta.run(killed_commit())), None);
+
+        let failed = IngestStatus::Failed { reason: "any words".to_owned(), cause };
+        assert_eq!(meta.asset(asset).status, failed);
+    }
 }
 
 fn join_with_version(key: u128, version: u32) -> Command {

@@ -1,0 +1,26 @@
+//! Why a stored file has no tracks.
+
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum UnplayableCause {
+    NoSpace,
+    /// ffmpeg or ffprobe was killed, also when it ran alone.
+    Killed,
+    Unreadable,
+}
+
+impl UnplayableCause {
+    /// The cause that a record has. Before command version 26 a record had none, and the first words of its reason encoded it.
+    #[must_use]
+    pub fn of_record(cause: Option<Self>, reason: &str) -> Self {
+        cause.unwrap_or(if reason.starts_with("no room for its tracks") {
+            Self::NoSpace
+        } else if reason.starts_with("the server has probably run out of memory") {
+            Self::Killed
+        } else {
+            Self::Unreadable
+        })
+    }
+}
