@@ -79,7 +79,10 @@ fn a_node_comes_back_on_the_addresses_that_it_was_given() {
     let taken_addr = taken.local_addr().expect("it has an address");
     machine.run(&format!("vsd start --listen {taken_addr}")).exits(6).says(&["cannot listen"]);
 
-    machine.run("vsd start --zone attic").ok().says(&[&addr, "are remembered"]);
+    machine
+        .run("vsd start --zone attic")
+        .ok()
+        .says(&[&addr, "only addresses and `--config` are remembered"]);
     machine.run("vsd status").ok().says(&["n1 is running", &addr, "vsd.log"]);
     machine.run("vsd stop").ok().says(&["vsd start --set node.zone=attic"]);
 }
