@@ -152,11 +152,9 @@ impl InitMode {
 impl DataDir {
     /// Locks the directory, and initializes it if it is empty.
     pub fn open(root: &Path, new: InitMode, listen: &str) -> Result<Self, Failure> {
-        Self::open_as(
-            root,
-            new,
-            &format!("vsd, process {}, listening on {listen}", std::process::id()),
-        )
+        // The first line is for people, and the second one is TOML for `vsd status`.
+        let who = format!("vsd, process {}, listening on {listen}", std::process::id());
+        Self::open_as(root, new, &format!("{who}\nlisten = \"{listen}\""))
     }
 
     fn open_as(root: &Path, new: InitMode, who: &str) -> Result<Self, Failure> {
@@ -548,7 +546,7 @@ fn acquire_lock(root: &Path, file: File, kind: FlockArg) -> Result<Flock<File>, 
         // The holder's name only adds detail to the error.
         let _ = file.read_to_string(&mut holder);
         Failure::new(ErrorCode::Conflict, format!("{} is in use", root.display()))
-            .because(format!("held by {}", holder.trim()))
+            .because(format!("held by {}", holder.lines().next().unwrap_or_default()))
             .hint("stop that vsd first, or specify another directory with `--data-dir DIR`")
     })
 }

@@ -1,11 +1,12 @@
 //! Finds the process that holds a data directory.
 //!
-//! The file `LOCK` names a process, but that may have died and its id been reused, or it may live in
-//! another PID namespace. So the id counts only if the kernel confirms that this process has the lock.
+//! Only the kernel is asked. The process that the file `LOCK` names may have died and its id been reused, or it may live in
+//! another PID namespace.
 
 use std::{fs, net::SocketAddr, os::unix::fs::MetadataExt, path::Path};
 
 use nix::unistd::Pid;
+use serde::Deserialize;
 use vs_core::error::{ErrorCode, Failure};
 use vsd_cluster::join::data_dir::lock_read_only;
 
@@ -14,7 +15,7 @@ use vsd_cluster::join::data_dir::lock_read_only;
 pub(super) enum Holder {
     Nobody,
     Daemon(Daemon),
-    /// Another command, or a daemon of another user, container or machine. The text is that of `LOCK`.
+    /// Another command, or a daemon of another user, container or machine. The text is the first line of `LOCK`.
     Other(String),
 }
 
@@ -22,22 +23,32 @@ pub(super) enum Holder {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Daemon {
     pub(super) pid: Pid,
-    pub(super) listen: SocketAddr,
+    /// `None` if `LOCK` does not say.
+    pub(super) listen: Option<SocketAddr>,
+}
+
+/// What a daemon writes into `LOCK`, behind the line for people.
+#[derive(Deserialize)]
+struct DaemonLock {
+    listen: SocketAddr,
 }
 
 impl Holder {
     pub(super) fn of(data_dir: &Path) -> Result<Self, Failure> {
-        let lock = data_dir.join("LOCK");
-        let text = fs::read_to_string(&lock).unwrap_or_default().trim().to_owned();
-        if let Some(daemon) = Daemon::parse(&text)
-            && daemon.holds(data_dir)
-        {
+        let text = fs::read_to_string(data_dir.join("LOCK")).unwrap_or_default();
+        let (description, details) = text.split_once('\n').unwrap_or((&text, ""));
+        let listen = toml::from_str(details).ok().map(|lock: DaemonLock| lock.listen);
+
+        let mut daemons = process_ids().map(|pid| Daemon { pid, listen });
+        if let Some(daemon) = daemons.find(|it| it.is_serving() && it.holds(data_dir)) {
             return Ok(Self::Daemon(daemon));
         }
 
         match lock_read_only(data_dir) {
             Ok(_) => Ok(Self::Nobody),
-            Err(failure) if failure.code == ErrorCode::Conflict => Ok(Self::Other(text)),
+            Err(failure) if failure.code == ErrorCode::Conflict => {
+                Ok(Self::Other(description.to_owned()))
+            }
             Err(failure) => Err(failure),
         }
     }
@@ -49,20 +60,18 @@ impl Holder {
 }
 
 impl Daemon {
-    /// Reads `vsd, process 42, listening on 127.0.0.1:7400`.
-    fn parse(text: &str) -> Option<Self> {
-        let (pid, listen) = text.strip_prefix("vsd, process ")?.split_once(", listening on ")?;
+    fn arguments(self) -> Vec<String> {
+        let line = fs::read(format!("/proc/{}/cmdline", self.pid)).unwrap_or_default();
+        String::from_utf8_lossy(&line).split('\0').map(str::to_owned).collect()
+    }
 
-        // A signal to zero or to a negative id would reach a whole group of processes.
-        let pid = pid.parse().ok().filter(|pid| *pid > 0)?;
-        Some(Self { pid: Pid::from_raw(pid), listen: listen.parse().ok()? })
+    fn is_serving(self) -> bool {
+        self.arguments().iter().any(|word| word == "serve")
     }
 
     /// Whether `vsd start` has given the process this key and value.
     pub(super) fn has_setting(self, key: &str, value: &str) -> bool {
-        let command_line =
-            fs::read_to_string(format!("/proc/{}/cmdline", self.pid)).unwrap_or_default();
-        command_line.split('\0').any(|word| word.split_once('=') == Some((key, value)))
+        self.arguments().iter().any(|word| word.split_once('=') == Some((key, value)))
     }
 
     /// Whether the process has closed all its files, so that its disks can be unmounted. It may remain as a
@@ -101,6 +110,12 @@ impl Daemon {
     }
 }
 
+/// The processes of this PID namespace.
+fn process_ids() -> impl Iterator<Item = Pid> {
+    let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
+    entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok()).map(Pid::from_raw)
+}
+
 /// The error for a directory whose holder is [`Holder::Other`].
 pub(super) fn held_by_other(data_dir: &Path, holder: &str) -> Failure {
     Failure::new(ErrorCode::Conflict, format!("{} is in use", data_dir.display()))
@@ -111,31 +126,42 @@ pub(super) fn held_by_other(data_dir: &Path, holder: &str) -> Failure {
 
 #[cfg(test)]
 mod tests {
-    use std::process::{Command, Stdio};
+    use std::{
+        io::Read,
+        process::{Child, Command, Stdio},
+    };
 
     use nix::sys::wait::{Id, WaitPidFlag, waitid};
     use vsd_cluster::join::data_dir::lock;
 
     use super::*;
 
-    fn daemon_text(pid: u32) -> String {
-        format!("vsd, process {pid}, listening on 127.0.0.1:7400")
-    }
-
     #[test]
     fn a_daemon_counts_only_while_it_has_the_lock() {
         let dir = tempfile::tempdir().expect("a folder is created");
-        let held = lock(dir.path(), &daemon_text(std::process::id())).expect("it is locked");
-        assert_eq!(Holder::of(dir.path()).expect("the lock can be read").pid(), Some(Pid::this()));
+        let lock_file = dir.path().join("LOCK");
+        fs::write(&lock_file, "any words\nlisten = \"127.0.0.1:7400\"\n").expect("it is written");
+        let mut flock = Command::new("flock");
+        flock.arg("--no-fork").arg(&lock_file).args(["sh", "-c", "echo; read -r _", "serve"]);
+        let mut child =
+            flock.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("flock starts");
+        child.stdout.take().expect("it is piped").read_exact(&mut [0]).expect("it has the lock");
 
-        drop(held);
+        let daemon = Daemon { pid: pid_of(&child), listen: "127.0.0.1:7400".parse().ok() };
+        assert_eq!(Holder::of(dir.path()).expect("the lock can be read"), Holder::Daemon(daemon));
+
+        child.wait().expect("it ends with its input");
         assert_eq!(Holder::of(dir.path()).expect("the lock can be read"), Holder::Nobody);
+    }
+
+    fn pid_of(child: &Child) -> Pid {
+        Pid::from_raw(child.id().try_into().expect("it fits"))
     }
 
     #[test]
     fn a_process_has_ended_also_before_it_is_reaped() {
         let mut child = Command::new("cat").stdin(Stdio::piped()).spawn().expect("cat starts");
-        let daemon = Daemon::parse(&daemon_text(child.id())).expect("the text is valid");
+        let daemon = Daemon { pid: pid_of(&child), listen: None };
         assert!(!daemon.has_ended());
 
         drop(child.stdin.take());
@@ -146,11 +172,11 @@ mod tests {
     }
 
     #[test]
-    fn an_id_from_another_namespace_is_not_trusted() {
+    fn another_command_is_no_daemon_whatever_the_file_says() {
         let dir = tempfile::tempdir().expect("a folder is created");
-        let _held = lock(dir.path(), &daemon_text(std::os::unix::process::parent_id()))
-            .expect("it is locked");
+        let who = format!("vsd, process {}, listening on 127.0.0.1:7400", std::process::id());
+        let _held = lock(dir.path(), &who).expect("it is locked");
 
-        assert!(matches!(Holder::of(dir.path()).expect("the lock can be read"), Holder::Other(_)));
+        assert_eq!(Holder::of(dir.path()).expect("the lock can be read"), Holder::Other(who));
     }
 }

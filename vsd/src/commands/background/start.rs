@@ -201,7 +201,8 @@ fn already_running(
     }
 
     let has_other_addresses = has_addresses(sources)
-        && (daemon.listen != config.node.listen || !is_remembered(sources, config));
+        && (daemon.listen.is_some_and(|listen| listen != config.node.listen)
+            || !is_remembered(sources, config));
     let has_other_settings =
         other_settings(sources).any(|(key, value)| !daemon.has_setting(key, value));
     if has_other_addresses || has_other_settings {

@@ -64,8 +64,10 @@ pub(super) fn describe_running(daemon: Daemon, config: &Config) -> String {
 
 fn as_run_by(daemon: Daemon, config: &Config) -> Config {
     let mut config = config.clone();
-    if config.node.listen != daemon.listen {
-        config.node.listen = daemon.listen;
+    if let Some(listen) = daemon.listen
+        && listen != config.node.listen
+    {
+        config.node.listen = listen;
         config.node.advertise.clear();
     }
     config
