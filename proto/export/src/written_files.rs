@@ -4,7 +4,7 @@
 
 use std::{
     collections::HashSet,
-    fs::{self, File, Permissions},
+    fs::{File, Permissions},
     io,
     os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
@@ -52,12 +52,7 @@ pub fn lower_case(path: &Path) -> String {
 /// Only the owner may enter the folders that are made for it, since a backup has private videos too.
 pub fn create_beside(path: &Path) -> Result<NamedTempFile, Failure> {
     let folder = folder_of(path);
-    let close_to_others = |new: &Path| {
-        // Some file systems have no modes.
-        let _ = fs::set_permissions(new, Permissions::from_mode(0o700));
-        Ok(())
-    };
-    let created = create_folders(folder, close_to_others).and_then(|()| {
+    let created = create_folders(folder, 0o700, |_| Ok(())).and_then(|()| {
         let mut builder = tempfile::Builder::new();
         builder.prefix(".vsctl-").suffix(".part").permissions(Permissions::from_mode(0o666));
         builder.tempfile_in(folder)
@@ -80,7 +75,7 @@ pub fn publish(file: NamedTempFile, path: &Path, modified_ms: u64) -> Result<(),
 
 /// Creates a folder and its missing parents durably.
 pub fn create_folder(folder: &Path) -> Result<(), Failure> {
-    create_folders(folder, |_| Ok(())).map_err(|error| file_error(folder, "create", &error))
+    create_folders(folder, 0o777, |_| Ok(())).map_err(|error| file_error(folder, "create", &error))
 }
 
 /// Makes a file durable that was found complete. Whatever wrote it may not have synced it.

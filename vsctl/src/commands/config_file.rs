@@ -151,7 +151,7 @@ impl ConfigFile {
     /// Replaces the file atomically.
     pub(crate) fn save(&self) -> Result<(), Failure> {
         let fail = |error: std::io::Error| file_error(&self.path, "write", &error);
-        create_folders(folder_of(&self.path), inherit_owner).map_err(fail)?;
+        create_folders(folder_of(&self.path), 0o777, inherit_owner).map_err(fail)?;
         replace_file(&self.path, self.text().as_bytes(), 0o600).map_err(fail)
     }
 }

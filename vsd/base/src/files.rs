@@ -45,9 +45,7 @@ fn write_with_mode(dir: &Path, file: &str, mut content: impl Read, mode: u32) ->
 /// Creates a directory durably.
 pub fn create_dir_synced(path: &Path) -> io::Result<()> {
     fs::create_dir_all(path)?;
-    let parent =
-        path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    File::open(parent)?.sync_all()
+    vs_client::cli::local_files::sync_name(path)
 }
 
 /// Removes a file durably. It need not exist.

@@ -1,9 +1,9 @@
 //! Creates files and folders on the user's disks, so that they survive a power cut and `sudo`.
 
 use std::{
-    fs::{self, File, Permissions},
+    fs::{self, DirBuilder, File, Permissions},
     io::{self, ErrorKind, Write},
-    os::unix::fs::{MetadataExt, PermissionsExt, lchown},
+    os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt, lchown},
     path::Path,
 };
 
@@ -33,19 +33,21 @@ pub fn sync_name(path: &Path) -> io::Result<()> {
     }
 }
 
-/// Creates a folder and its missing parents durably. `on_created` gets each new one, outermost first.
+/// Creates a folder and its missing parents durably. The umask applies to `mode`. `on_created` gets
+/// each new one, outermost first.
 ///
 /// # Errors
 /// When one cannot be created or synced, or `on_created` fails.
 pub fn create_folders(
     folder: &Path,
+    mode: u32,
     on_created: impl Fn(&Path) -> io::Result<()>,
 ) -> io::Result<()> {
     let is_missing = |path: &&Path| !path.as_os_str().is_empty() && !path.is_dir();
     let missing = Vec::from_iter(folder.ancestors().take_while(is_missing));
 
     for new in missing.into_iter().rev() {
-        match fs::create_dir(new) {
+        match DirBuilder::new().mode(mode).create(new) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists && new.is_dir() => {}
             created => created.and_then(|()| on_created(new))?,
         }

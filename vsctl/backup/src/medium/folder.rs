@@ -3,7 +3,7 @@
 //! Invariant: what root adds to the backup of another user belongs to that user.
 
 use std::{
-    fs::{self, File, Permissions, TryLockError},
+    fs::{self, File, TryLockError},
     io::{self, ErrorKind, Write},
     os::unix::fs::{OpenOptionsExt, PermissionsExt},
     path::{Path, PathBuf},
@@ -30,7 +30,8 @@ use super::source::OWN;
 /// open.
 pub fn lock(root: &Path, context: &Context) -> Result<File, Failure> {
     let own = root.join(OWN);
-    let file = create_private_folders(&own.join("videos"))
+    // Only the owner may enter, since a backup has private videos too.
+    let file = create_folders(&own.join("videos"), 0o700, inherit_owner)
         .and_then(|()| create_if_missing(&own.join("lock")))
         .map_err(|error| file_error(&own, "write", &error))?;
 
@@ -50,15 +51,6 @@ pub fn lock(root: &Path, context: &Context) -> Result<File, Failure> {
         }
         Ok(()) => Ok(file),
     }
-}
-
-/// Creates folders that only their owner may enter, since a backup has private videos too.
-fn create_private_folders(folder: &Path) -> io::Result<()> {
-    create_folders(folder, |new| {
-        // Some file systems, such as exFAT, have no permissions.
-        let _ = fs::set_permissions(new, Permissions::from_mode(0o700));
-        inherit_owner(new)
-    })
 }
 
 /// The name of a folder that is the same in whichever way its path is written, and whether or not it
@@ -147,7 +139,8 @@ pub(crate) fn copy(from: &Path, to: &Path) -> Result<(), Failure> {
 
 fn create_folder_of(file: &Path) -> Result<(), Failure> {
     let folder = folder_of(file);
-    create_folders(folder, inherit_owner).map_err(|error| file_error(folder, "create", &error))
+    create_folders(folder, 0o777, inherit_owner)
+        .map_err(|error| file_error(folder, "create", &error))
 }
 
 /// Opens a file for writing, which then belongs to the owner of its folder.
