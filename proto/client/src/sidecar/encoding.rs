@@ -98,7 +98,8 @@ pub fn decode_without_notice(bytes: &[u8]) -> Result<String, &'static str> {
     let valid_chars = chunks.iter().flat_map(|chunk| chunk.valid().chars());
     let multibyte_chars = valid_chars.filter(|c| !c.is_ascii()).count();
 
-    if (1..=multibyte_chars).contains(&invalid_bytes) && Encoding::for_bom(bytes).is_none() {
+    let is_utf16 = Encoding::for_bom(bytes).is_some_and(|(marked, _)| marked != UTF_8);
+    if (1..=multibyte_chars).contains(&invalid_bytes) && !is_utf16 {
         return Err("it mixes UTF-8 with another encoding; save it again as UTF-8");
     }
     Ok(decode(bytes, None, None).text)
@@ -181,6 +182,7 @@ mod tests {
     #[test]
     fn a_description_with_a_stray_byte_is_refused_and_not_garbled() {
         assert!(decode_without_notice(&["Schöne Grüße ".as_bytes(), b"\xa9"].concat()).is_err());
+        assert!(decode_without_notice(b"\xef\xbb\xbfSch\xf6n").is_err());
         assert_eq!(decode_without_notice(b"Sch\xf6ne Gr\xfc\xdfe").as_deref(), Ok("Schöne Grüße"));
     }
 
