@@ -25,23 +25,16 @@ const ENTITIES: [(&str, &str); 8] = [
 #[must_use]
 pub fn piece(subtitles: &str, no: u32) -> String {
     let start_us = u64::from(no) * PIECE_US;
-    let is_shown = |line: &str| {
-        let (from, rest) = line.split_once("-->")?;
-        Some(
-            parse_us(from.trim())? < start_us + PIECE_US
-                && parse_us(rest.split_whitespace().next()?)? > start_us,
-        )
+    let is_shown = |cue: &WrittenCue<'_>| {
+        cue.times_us.start < start_us + PIECE_US && cue.times_us.end > start_us
     };
 
-    // Empty lines separate cues. The times are in a cue's first line, or in the second after its
-    // id.
-    let lines: Vec<_> = subtitles.lines().collect();
     let mut text = HEAD.to_owned();
-    for cue in lines.split(|line| line.is_empty()) {
-        if cue.iter().copied().take(2).find_map(is_shown) == Some(true) {
-            text += &cue.join("\n");
-            text += "\n\n";
+    for cue in cues(subtitles).into_iter().filter(is_shown) {
+        for line in cue.id.into_iter().chain([cue.timing]).chain(cue.lines) {
+            text.extend([line, "\n"]);
         }
+        text += "\n";
     }
     text
 }
@@ -52,29 +45,30 @@ pub fn piece(subtitles: &str, no: u32) -> String {
 pub fn cut(subtitles: &str, kept: KeptRange) -> String {
     let lines: Vec<_> = subtitles.lines().collect();
     let mut text = EMPTY_WEBVTT.to_owned();
-    for block in lines.split(|line| line.is_empty()) {
+    let before_cues = lines.split(|line| times_of(line).is_some()).next().unwrap_or_default();
+    for block in before_cues.split(|line| line.trim().is_empty()) {
         if block.first().is_some_and(|line| matches!(line.trim(), "STYLE" | "REGION")) {
             text += &format!("\n{}\n", block.join("\n"));
-        } else if let Some(cue) = moved_cue(block, kept) {
-            text += &format!("\n{cue}\n");
         }
+    }
+    for cue in cues(subtitles).iter().filter_map(|cue| moved_cue(cue, kept)) {
+        text += &format!("\n{cue}\n");
     }
     text
 }
 
-/// `None` if these lines are no cue, or it is not shown during the clip.
-fn moved_cue(lines: &[&str], kept: KeptRange) -> Option<String> {
-    let times_at = lines.iter().take(2).position(|line| line.contains("-->"))?;
-    let (from, rest) = lines[times_at].split_once("-->")?;
-    let (to, settings) = rest.trim().split_once([' ', '\t']).unwrap_or((rest.trim(), ""));
+/// `None` if the cue is not shown during the clip.
+fn moved_cue(cue: &WrittenCue<'_>, kept: KeptRange) -> Option<String> {
+    let (_, end_and_settings) = cue.timing.split_once("-->")?;
+    let (_, settings) = end_and_settings.trim().split_once([' ', '\t']).unwrap_or_default();
 
     let in_clip = |us: u64| us.min(kept.end_us).saturating_sub(kept.start_us);
-    let start_us = in_clip(parse_us(from.trim())?);
-    let end_us = in_clip(parse_us(to)?);
+    let start_us = in_clip(cue.times_us.start);
+    let end_us = in_clip(cue.times_us.end);
     let times = format!("{} --> {} {settings}", timestamp(start_us), timestamp(end_us));
 
     // The times of single words, as in `<00:01.500>`, are those of the uncut video.
-    let payload = lines[times_at + 1..].join("\n");
+    let payload = cue.lines.join("\n");
     let mut pieces = payload.split('<');
     let mut text = pieces.next().unwrap_or_default().to_owned();
     for piece in pieces {
@@ -89,6 +83,9 @@ fn moved_cue(lines: &[&str], kept: KeptRange) -> Option<String> {
 /// A cue as a file has it.
 #[derive(Debug)]
 pub struct WrittenCue<'a> {
+    id: Option<&'a str>,
+    /// The line with its times and its settings.
+    timing: &'a str,
     pub times_us: Range<u64>,
     /// The lines of its text, with their markup.
     pub lines: Vec<&'a str>,
@@ -97,25 +94,30 @@ pub struct WrittenCue<'a> {
 /// Reads the cues of a file. Whatever is not a cue is skipped.
 #[must_use]
 pub fn cues(subtitles: &str) -> Vec<WrittenCue<'_>> {
-    let times_of = |line: &str| {
-        let (from, rest) = line.split_once("-->")?;
-        Some(parse_us(from.trim())?..parse_us(rest.split_whitespace().next()?)?)
-    };
-
     // As in browsers, a line with times begins a cue even without an empty line before it.
     let mut cues = Vec::new();
     let mut open: Option<WrittenCue<'_>> = None;
+    let mut id = None;
     for line in subtitles.lines() {
         if let Some(times_us) = times_of(line) {
-            cues.extend(open.replace(WrittenCue { times_us, lines: Vec::new() }));
+            let cue = WrittenCue { id: id.take(), timing: line, times_us, lines: Vec::new() };
+            cues.extend(open.replace(cue));
         } else if line.is_empty() {
             cues.extend(open.take());
+            id = None;
         } else if let Some(cue) = &mut open {
             cue.lines.push(line);
+        } else {
+            id = Some(line).filter(|line| !line.starts_with("WEBVTT") && !line.contains("-->"));
         }
     }
     cues.extend(open);
     cues
+}
+
+fn times_of(line: &str) -> Option<Range<u64>> {
+    let (from, rest) = line.split_once("-->")?;
+    Some(parse_us(from.trim())?..parse_us(rest.split_whitespace().next()?)?)
 }
 
 /// The start of each cue, and its text as one line without markup.
@@ -236,6 +238,14 @@ mod tests {
                     00:00:00.000 --> 00:00:01.000 line:0\n<i>a</i> b\nc\n\n\
                     00:00:04.000 --> 00:00:05.000\nd\n";
         assert_eq!(cut(uncut, KeptRange { start_us: 4_000_000, end_us: 9_000_000 }), clip);
+    }
+
+    #[test]
+    fn a_cue_without_an_empty_line_before_it_keeps_to_its_own_time() {
+        let crowded = "WEBVTT\n\n00:01.000 --> 00:02.000\na\n \n00:07.000 --> 00:08.000\nsecret\n";
+        assert!(!cut(crowded, KeptRange { start_us: 0, end_us: 5_000_000 }).contains("secret"));
+        assert!(!piece(crowded, 0).contains("secret"));
+        assert!(piece(crowded, 1).ends_with("\n\n00:07.000 --> 00:08.000\nsecret\n\n"));
     }
 
     proptest! {
