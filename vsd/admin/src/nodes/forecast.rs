@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, HashMap};
 use vs_core::{
     id::VideoId,
     layout::{Layout, Scheme},
-    limit::PAGE_ITEMS_MAX,
     state::NodeState,
     text::counted,
 };
@@ -18,7 +17,7 @@ use vsd_core_cluster::{
 };
 use vsd_core_state::meta::{
     LayoutCache, TableError, View,
-    table::{AssetRecord, AssetState, Redundancy},
+    table::{AssetRecord, Redundancy},
 };
 
 /// How many of the videos that block a change are named.
@@ -69,27 +68,22 @@ impl MoveForecast {
     ) -> Result<Self, TableError> {
         let mut forecast = Self::default();
         let mut has_room_by_placement = HashMap::new();
-        let mut after = None;
-        loop {
-            let page = view.assets(after, PAGE_ITEMS_MAX)?;
-            let Some(last) = page.last() else { return Ok(forecast) };
-            after = Some(last.id);
+        for asset in view.assets_in_use() {
+            let asset = &asset?;
+            let Some(since) = layouts.get(view, asset.placement_epoch)? else { continue };
+            let has_room = *has_room_by_placement
+                .entry((asset.scheme, since.epoch))
+                .or_insert_with(|| has_room(asset.scheme, &since, target));
 
-            for asset in page.iter().filter(|asset| asset.state != AssetState::Dead) {
-                let Some(since) = layouts.get(view, asset.placement_epoch)? else { continue };
-                let has_room = *has_room_by_placement
-                    .entry((asset.scheme, since.epoch))
-                    .or_insert_with(|| has_room(asset.scheme, &since, target));
-
-                if has_room {
-                    forecast.add_moved(view, asset, &since, target)?;
-                } else if let Some(obstacle) = Obstacle::to_conversion(view, asset)? {
-                    forecast.add_unplaceable(view, asset, obstacle)?;
-                } else {
-                    forecast.add_converted(view, asset, &since, target)?;
-                }
+            if has_room {
+                forecast.add_moved(view, asset, &since, target)?;
+            } else if let Some(obstacle) = Obstacle::to_conversion(view, asset)? {
+                forecast.add_unplaceable(view, asset, obstacle)?;
+            } else {
+                forecast.add_converted(view, asset, &since, target)?;
             }
         }
+        Ok(forecast)
     }
 
     fn add_moved(

@@ -5,13 +5,9 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
     layout::DesiredState,
-    limit::PAGE_ITEMS_MAX,
     state::NodeState,
 };
-use vsd_core_state::meta::{
-    Command, View,
-    table::{AssetState, Role},
-};
+use vsd_core_state::meta::{Command, View, table::Role};
 
 use crate::service::AdminService;
 
@@ -45,19 +41,14 @@ impl AdminService {
     }
 
     fn has_redundant_videos(&self, view: &View<'_>) -> Result<bool, Failure> {
-        let mut after = None;
-        loop {
-            let page = view.assets(after, PAGE_ITEMS_MAX)?;
-            let Some(last) = page.last() else { return Ok(false) };
-            after = Some(last.id);
-
-            for asset in page.iter().filter(|asset| asset.state != AssetState::Dead) {
-                let nodes = self.meta.layouts().width(view, asset.placement_epoch)?;
-                if asset.tier().is_none() && asset.scheme.width().min(nodes) > 1 {
-                    return Ok(true);
-                }
+        for asset in view.assets_in_use() {
+            let asset = asset?;
+            let nodes = self.meta.layouts().width(view, asset.placement_epoch)?;
+            if asset.tier().is_none() && asset.scheme.width().min(nodes) > 1 {
+                return Ok(true);
             }
         }
+        Ok(false)
     }
 }
 

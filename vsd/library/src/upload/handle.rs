@@ -14,10 +14,10 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{UploadId, VideoId},
     limit::APPEND_BYTES_MAX,
-    limit::PAGE_ITEMS_MAX,
 };
 use vs_wire::{failure_from_status, v1};
 use vsd_base::{boxed, call::Call, opaque_debug};
+use vsd_core_state::meta::table::uploads::Uploads;
 use vsd_core_state::{
     access::caller::Caller,
     meta::{Command, LibraryCommand},
@@ -126,17 +126,9 @@ impl Uploader {
         let Ok(video) = video.parse::<VideoId>() else { return Ok(None) };
         let state = self.meta().read().await?;
 
-        let mut found = Vec::new();
-        let mut after = None;
-        loop {
-            let page = state.view().uploads(after, PAGE_ITEMS_MAX)?;
-            let Some(last) = page.last() else { break };
-            after = Some(last.id);
-            found.extend(
-                page.into_iter()
-                    .filter(|upload| upload.video == video && caller.controls(&upload.access)),
-            );
-        }
+        let found = state.view().matching::<Uploads>(|upload| {
+            upload.video == video && caller.controls(&upload.access)
+        })?;
         Ok(found.iter().max_by_key(|upload| upload.begun_ms).map(|upload| upload.id))
     }
 

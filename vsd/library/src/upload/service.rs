@@ -18,6 +18,7 @@ use vsd_base::{
     rpc::{check_limit, page_start},
 };
 use vsd_core_media::upload::{state::UploadState, stored_track::verify_asset};
+use vsd_core_state::meta::table::uploads::Uploads;
 use vsd_core_state::{
     access::caller::Caller,
     meta::{
@@ -326,12 +327,6 @@ fn uploads_with_prefix(
         caller.controls(&record.access) && record.id.0.simple().to_string().starts_with(prefix)
     };
 
-    let mut found = Vec::new();
-    let mut after = None;
-    loop {
-        let page = view.uploads(after, PAGE_ITEMS_MAX)?;
-        let Some(last) = page.last() else { return Ok(found) };
-        after = Some(last.id);
-        found.extend(page.iter().filter(is_meant).map(|record| record.id));
-    }
+    let found = view.matching::<Uploads>(|record| is_meant(&record))?;
+    Ok(found.iter().map(|record| record.id).collect())
 }

@@ -22,6 +22,7 @@ use vsd_core_cluster::repair::{
     },
     waiting::WaitReason,
 };
+use vsd_core_state::meta::table::videos::Videos;
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
@@ -375,14 +376,9 @@ impl Library {
         }
 
         let visibility = Visibility::new(&view, caller)?;
-        let mut after = page_start::<VideoId>(&request.page_token)?;
-        loop {
-            let page = view.videos(after, PAGE_ITEMS_MAX)?;
-            let Some(last) = page.last() else { return Ok(answer) };
-            after = Some(last.id);
-            for video in
-                page.iter().filter(|video| video.trashed.is_none() && visibility.sees(video))
-            {
+        for video in view.records::<Videos>(page_start(&request.page_token)?) {
+            let video = &video?;
+            if video.trashed.is_none() && visibility.sees(video) {
                 if answer.items.len() == limit {
                     answer.next_page_token =
                         answer.items.last().map(|info| info.video.clone()).unwrap_or_default();
@@ -391,6 +387,7 @@ impl Library {
                 answer.items.push(of(video)?);
             }
         }
+        Ok(answer)
     }
 
     /// Chooses the scheme of a video, and so of all that share its content.

@@ -43,15 +43,15 @@ use openraft::{BasicNode, CommittedLeaderId, EntryPayload};
 use uuid::Uuid;
 use vs_core::{
     id::{AssetId, ClusterId, NodeId},
-    limit::PAGE_ITEMS_MAX,
     manifest::ChunkRef,
 };
 use vsd_core_cluster::journal::format::JournalOwner;
+use vsd_core_state::meta::table::videos::Videos;
 use vsd_core_state::meta::{
     Command, CommandEntry, MetadataIssue, TableError, Txn, View, adopt_dir,
     apply::apply,
     begin_incarnation, check_metadata,
-    table::{AssetState, ClusterRecord, DirRecord, NodeSpec, Response},
+    table::{ClusterRecord, DirRecord, NodeSpec, Response},
 };
 
 use super::{
@@ -272,20 +272,11 @@ pub(super) struct Counts {
 pub(super) fn counts(view: &View<'_>) -> Result<Counts, TableError> {
     let mut counts = Counts { videos: 0, assets: 0, nodes: 0 };
 
-    let mut after = None;
-    loop {
-        let page = view.videos(after, PAGE_ITEMS_MAX)?;
-        let Some(last) = page.last() else { break };
-        after = Some(last.id);
-        counts.videos += page.len() as u64;
+    for video in view.records::<Videos>(None) {
+        counts.videos += video.map(|_| 1)?;
     }
-
-    let mut after = None;
-    loop {
-        let page = view.assets(after, PAGE_ITEMS_MAX)?;
-        let Some(last) = page.last() else { break };
-        after = Some(last.id);
-        counts.assets += page.iter().filter(|asset| asset.state != AssetState::Dead).count() as u64;
+    for asset in view.assets_in_use() {
+        counts.assets += asset.map(|_| 1)?;
     }
 
     let nodes = view.all_nodes()?;

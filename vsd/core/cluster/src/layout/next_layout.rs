@@ -14,14 +14,13 @@ use std::{
 use vs_core::{
     id::{Epoch, NodeId},
     layout::{Layout, LayoutNode},
-    limit::PAGE_ITEMS_MAX,
     placement::{self, FullNodes},
     state::NodeState,
 };
 use vsd_core_state::{
     meta::{
         LayoutCache, TableError, View,
-        table::{AssetState, DirState, NodeRecord, Role, SettingName},
+        table::{DirState, NodeRecord, Role, SettingName},
     },
     timing::Timing,
 };
@@ -258,16 +257,12 @@ pub fn bytes_by_scheme_width(
     room: usize,
 ) -> Result<BTreeMap<usize, u64>, TableError> {
     let mut widths = BTreeMap::new();
-    let mut after = None;
-    loop {
-        let page = view.assets(after, PAGE_ITEMS_MAX)?;
-        let Some(last) = page.last() else { return Ok(widths) };
-        after = Some(last.id);
-        for asset in page.iter().filter(|asset| asset.state != AssetState::Dead) {
-            let bytes: &mut u64 = widths.entry(asset.scheme.width()).or_default();
-            *bytes = bytes.saturating_add(asset.physical_bytes(room));
-        }
+    for asset in view.assets_in_use() {
+        let asset = asset?;
+        let bytes: &mut u64 = widths.entry(asset.scheme.width()).or_default();
+        *bytes = bytes.saturating_add(asset.physical_bytes(room));
     }
+    Ok(widths)
 }
 
 /// The next layout without this node; none when the current one does not have it.

@@ -1,9 +1,7 @@
 //! Uploads that have not ended, as far as they keep data from moving or a node from leaving.
 
-use vs_core::{
-    id::{NodeId, UploadId},
-    limit::PAGE_ITEMS_MAX,
-};
+use vs_core::id::{NodeId, UploadId};
+use vsd_core_state::meta::table::uploads::Uploads;
 use vsd_core_state::meta::{
     TableError, View,
     table::{SettingName, UploadPhase, UploadRecord, uploads::is_silent},
@@ -11,14 +9,7 @@ use vsd_core_state::meta::{
 
 /// All uploads that have not ended.
 pub(super) fn open_uploads(view: View<'_>) -> Result<Vec<UploadRecord>, TableError> {
-    let mut open = Vec::new();
-    let mut after = None;
-    loop {
-        let page = view.uploads(after, PAGE_ITEMS_MAX)?;
-        let Some(last) = page.last() else { return Ok(open) };
-        after = Some(last.id);
-        open.extend(page.into_iter().filter(|upload| !upload.is_over()));
-    }
+    view.matching::<Uploads>(|upload| !upload.is_over())
 }
 
 /// The uploads that an earlier epoch places, and that the current one can take over.

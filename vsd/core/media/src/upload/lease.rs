@@ -12,9 +12,9 @@ use std::{
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{Ballot, NodeId, UploadId},
-    limit::PAGE_ITEMS_MAX,
 };
 use vsd_core_cluster::cluster::{MetaState, NodeHost};
+use vsd_core_state::meta::table::uploads::Uploads;
 use vsd_core_state::meta::{
     Command, TableError, View,
     table::{
@@ -135,20 +135,16 @@ pub fn scan_uploads(view: &View<'_>, node: NodeId) -> Result<UploadScan, TableEr
     let takeover_after = Duration::from_millis(lease_ms.saturating_mul(TAKEOVER_AFTER_LEASES));
 
     let mut found = UploadScan { takeover_after, ..UploadScan::default() };
-    let mut after = None;
-    loop {
-        let page = view.uploads(after, PAGE_ITEMS_MAX)?;
-        let Some(last) = page.last() else { return Ok(found) };
-        after = Some(last.id);
-        for record in &page {
-            if record.node == node && !record.is_over() {
-                found.open.insert(record.id);
-            }
-            if upload_role(record, node, now, lease_ms) != UploadRole::NotInvolved {
-                found.due.push(record.id);
-            }
+    for record in view.records::<Uploads>(None) {
+        let record = &record?;
+        if record.node == node && !record.is_over() {
+            found.open.insert(record.id);
+        }
+        if upload_role(record, node, now, lease_ms) != UploadRole::NotInvolved {
+            found.due.push(record.id);
         }
     }
+    Ok(found)
 }
 
 /// A node without room for an upload leaves it to others for at least this long.

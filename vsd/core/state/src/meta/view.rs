@@ -38,16 +38,40 @@ impl<'a> View<'a> {
             .collect())
     }
 
-    /// Visits every record of a table, with one page in memory.
+    /// The records of a table behind `after`, with one page in memory. An error is the last item.
+    pub fn records<F: TableDef>(
+        self,
+        mut after: Option<F::Id>,
+    ) -> impl Iterator<Item = Read<F::Value>> + use<'a, F> {
+        let mut rows = Vec::new().into_iter();
+        let mut has_failed = false;
+        std::iter::from_fn(move || {
+            if rows.len() == 0 && !has_failed {
+                match page::<F>(self.tables, &[F::TAG], after.as_ref(), clamped(PAGE_ITEMS_MAX)) {
+                    Ok(next) => rows = next.into_iter(),
+                    Err(error) => {
+                        has_failed = true;
+                        return Some(Err(error));
+                    }
+                }
+            }
+            let (id, record) = rows.next()?;
+            after = Some(id);
+            Some(Ok(record))
+        })
+    }
+
+    /// Visits every record of a table.
     pub fn for_each<F: TableDef>(&self, mut visit: impl FnMut(&F::Value) -> Read<()>) -> Read<()> {
-        let mut after = None;
-        loop {
-            let mut rows =
-                page::<F>(self.tables, &[F::TAG], after.as_ref(), clamped(PAGE_ITEMS_MAX))?;
-            rows.iter().try_for_each(|(_, record)| visit(record))?;
-            let Some((last, _)) = rows.pop() else { return Ok(()) };
-            after = Some(last);
-        }
+        self.records::<F>(None).try_for_each(|record| visit(&record?))
+    }
+
+    /// All records of a table that `is_wanted` takes.
+    pub fn matching<F: TableDef>(
+        &self,
+        is_wanted: impl Fn(&F::Value) -> bool,
+    ) -> Read<Vec<F::Value>> {
+        self.records::<F>(None).filter(|record| record.as_ref().map_or(true, &is_wanted)).collect()
     }
 
     pub fn list<F: TableDef>(&self, after: Option<F::Id>, limit: u32) -> Read<Vec<F::Value>> {

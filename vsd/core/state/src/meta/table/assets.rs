@@ -599,6 +599,12 @@ impl View<'_> {
         self.list::<Assets>(after, limit)
     }
 
+    /// The assets that are open or live.
+    pub fn assets_in_use(&self) -> impl Iterator<Item = Read<AssetRecord>> {
+        let is_dead = |asset: &AssetRecord| asset.state == AssetState::Dead;
+        self.records::<Assets>(None).filter(move |asset| !asset.as_ref().is_ok_and(is_dead))
+    }
+
     /// What may be done with chunks of an asset, whether or not it still has a record.
     pub fn asset_id_state(&self, id: AssetId) -> Read<AssetIdState> {
         Ok(match self.asset(id)?.map(|asset| asset.state) {
