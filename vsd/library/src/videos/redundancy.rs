@@ -2,7 +2,7 @@
 
 use vs_core::{
     error::Failure,
-    id::{AssetId, NodeId, TierId, VideoId},
+    id::{AssetId, NodeId, TierId},
     layout::Scheme,
     limit::{PAGE_ITEMS_MAX, SLOT_NODES_MAX},
     state::NodeState,
@@ -15,12 +15,11 @@ use vsd_base::{
     rpc::{check_limit, page_start, previous_response},
 };
 use vsd_core_cluster::repair::{
-    room::Footprint,
     scheme_policy::{
         self, DesiredScheme, ErasureDeferral, RedundancyPolicy, SchemeFacts, SchemeReason,
         Temperature,
     },
-    waiting::WaitReason,
+    waiting::{WaitReason, admit_scheme_change},
 };
 use vsd_core_state::meta::table::videos::Videos;
 use vsd_core_state::{
@@ -236,15 +235,12 @@ impl Library {
         if desired.tier.is_some() {
             return Ok(None);
         }
-        if asset.has_misplaced_replicas() {
-            return Ok(Some(WaitReason::MissingReplicas));
-        }
 
         let layouts = self.meta.layouts();
         let placed = layouts.get(view, asset.placement_epoch)?;
         let Some((placed, target)) = placed.zip(layouts.current(view)?) else { return Ok(None) };
-        let footprint = Footprint::of(view, asset, &placed, desired.scheme, &target);
-        Ok(footprint.check(&self.meta.cluster_view().disk_usage()).err().map(WaitReason::NoRoom))
+        let usage = self.meta.cluster_view().disk_usage();
+        Ok(admit_scheme_change(view, asset, desired.scheme, (&placed, &target), &usage).err())
     }
 
     /// Why an asset cannot have its desired scheme yet; empty when it can.

@@ -30,7 +30,7 @@ use super::{
     executor::Repairer,
     room::{Footprint, UnreportedWrites},
     scheme_policy::{DesiredScheme, RedundancyPolicy, desired_scheme, total_views},
-    waiting::{WaitReason, Waits},
+    waiting::{WaitReason, Waits, admit_scheme_change},
 };
 use crate::cluster::{
     io::{MetaState, NodeHost, Unavailable},
@@ -187,20 +187,14 @@ impl MigrationInputs<'_> {
         if scheme.is_erasure_coded() && self.layout_width() < scheme.width() {
             return Admission::Deferred;
         }
-        if asset.has_misplaced_replicas() {
-            return Admission::Waits(WaitReason::MissingReplicas);
-        }
 
         let epochs = self.context.layouts_since(asset.placement_epoch);
         let placed = epochs.as_ref().and_then(|epochs| epochs.layouts().first());
-        let Some((placed, target)) = placed.zip(self.context.current_layout()) else {
+        let Some(layouts) = placed.zip(self.context.current_layout()) else {
             return Admission::Deferred;
         };
-        let footprint = Footprint::of(&self.view, asset, placed, scheme, target);
-        match footprint.check(&self.usage) {
-            Ok(()) => Admission::Granted(footprint),
-            Err(no_room) => Admission::Waits(WaitReason::NoRoom(no_room)),
-        }
+        admit_scheme_change(&self.view, asset, scheme, layouts, &self.usage)
+            .map_or_else(Admission::Waits, Admission::Granted)
     }
 
     fn job_of(&self, asset: AssetId) -> Option<JobRecord> {

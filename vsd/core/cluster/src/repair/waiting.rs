@@ -6,14 +6,18 @@ use std::{collections::BTreeMap, fmt};
 
 use vs_core::{
     id::{AssetId, NodeId},
+    layout::{Layout, Scheme},
     text::counted,
 };
 use vsd_core_state::meta::{
-    Command,
-    table::{JobKind, JobRecord, JobState, LeaderTerm},
+    Command, View,
+    table::{AssetRecord, JobKind, JobRecord, JobState, LeaderTerm},
 };
 
-use super::{executor::Repairer, room::NoRoom};
+use super::{
+    executor::Repairer,
+    room::{Footprint, NoRoom},
+};
 use crate::cluster::{
     io::{NodeHost, Unavailable},
     view::DiskUsage,
@@ -50,6 +54,26 @@ impl fmt::Display for WaitReason {
             Self::MissingReplicas => f.write_str("missing replicas are repaired first"),
         }
     }
+}
+
+/// Decides whether an asset may begin to get another scheme on the nodes, and returns what that will
+/// write. `layouts` are the one that has placed the asset, and the current one.
+///
+/// # Errors
+/// When it has to wait.
+pub fn admit_scheme_change(
+    view: &View<'_>,
+    asset: &AssetRecord,
+    scheme: Scheme,
+    (placed, target): (&Layout, &Layout),
+    usage: &BTreeMap<NodeId, DiskUsage>,
+) -> Result<Footprint, WaitReason> {
+    if asset.has_misplaced_replicas() {
+        return Err(WaitReason::MissingReplicas);
+    }
+    let footprint = Footprint::of(view, asset, placed, scheme, target);
+    footprint.check(usage).map_err(WaitReason::NoRoom)?;
+    Ok(footprint)
 }
 
 /// The assets that wait, each with its reason.
