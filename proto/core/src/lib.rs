@@ -33,6 +33,7 @@ pub mod score;
 pub mod state;
 pub mod stripe;
 pub mod subtitles;
+pub mod survival;
 pub mod sync;
 pub mod text;
 pub mod tier;

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 
+use vs_core::survival::survivable_losses;
 use vs_core::{
     id::{DirId, NodeId},
     text::sanitize,
@@ -11,7 +12,7 @@ use vs_wire::{ChunkCheckResult, v1};
 
 use super::{
     chunks::{Member, TimedGroup, VideoChunks},
-    survival::{FailureUnit, Survival, TierShare, survivable_losses},
+    survival::{FailureUnit, Survival, TierShare},
 };
 
 /// What one storage node has answered about [`VideoChunks::hashes`].

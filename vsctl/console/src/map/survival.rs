@@ -142,29 +142,3 @@ impl Survival {
         format!("{} %", (u128::from(bytes) * 100).div_ceil(u128::from(total.max(1))))
     }
 }
-
-/// Returns how many failures a group survives, or `None` if it cannot be read now. `holders` has, for each member, the
-/// failure domains with an intact copy. Any `data_count` members are enough to read the group.
-pub(super) fn survivable_losses(holders: &[BTreeSet<u64>], data_count: usize) -> Option<usize> {
-    let present: Vec<_> = holders.iter().filter(|domains| !domains.is_empty()).collect();
-    let fatal_members = present.len().checked_sub(data_count)? + 1;
-
-    // Members may share a domain, so try each choice of members to lose. A stripe has few of them.
-    Some(fewest_domains(&present, fatal_members, &BTreeSet::new())? - 1)
-}
-
-/// Returns the fewest domains that, together with those that have `failed`, hold all copies of `count` of these members.
-fn fewest_domains(
-    members: &[&BTreeSet<u64>],
-    count: usize,
-    failed: &BTreeSet<u64>,
-) -> Option<usize> {
-    if count == 0 {
-        return Some(failed.len());
-    }
-
-    let (first, others) = members.split_first()?;
-    let with_first = fewest_domains(others, count - 1, &(failed | *first));
-    let without_first = fewest_domains(others, count, failed);
-    with_first.into_iter().chain(without_first).min()
-}

@@ -1,7 +1,5 @@
 //! Censuses of a video of twelve chunks.
 
-use std::collections::BTreeSet;
-
 use vs_core::{
     hash::Hash,
     id::{AssetId, Epoch, NodeId, TierId, Version},
@@ -15,7 +13,7 @@ use vs_wire::{ChunkCheckResult, v1};
 use super::{
     census::{ChunkMap, NodeAnswer},
     chunks::{Placement, VideoChunks},
-    survival::{Verdict, survivable_losses},
+    survival::Verdict,
 };
 
 const CHUNKS: u64 = 12;
@@ -218,12 +216,6 @@ fn the_rows_of_one_machine_are_its_disks() {
 #[test]
 fn two_directories_on_one_disk_are_no_redundancy() {
     assert_eq!(Census::mirrored(&[0, 0]).map().survival.losses, Some(0));
-}
-
-#[test]
-fn two_members_of_a_stripe_on_one_node_fail_together() {
-    let holders = [1, 1, 2, 3, 4].map(|node| BTreeSet::from([node]));
-    assert_eq!(survivable_losses(&holders, 3), Some(1));
 }
 
 #[test]

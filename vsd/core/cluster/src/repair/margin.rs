@@ -3,13 +3,7 @@
 //! A group that is complete in its layout may still have no spare member, because the layout has
 //! shrunk. So this counts the nodes that hold members, and not the locations that are filled.
 
-use std::collections::BTreeSet;
-
-use vs_core::{
-    id::{AssetId, NodeId},
-    layout::Scheme,
-    limit::PAGE_ITEMS_MAX,
-};
+use vs_core::{id::AssetId, layout::Scheme, limit::PAGE_ITEMS_MAX};
 use vsd_core_state::meta::{TableError, View, table::AssetRecord};
 
 /// The maximum number of assets that a hint names.
@@ -96,59 +90,10 @@ pub fn spare_members(scheme: Scheme, nodes: usize) -> usize {
     scheme.width().min(nodes).saturating_sub(scheme.data_count())
 }
 
-/// The most nodes that may fail, whichever they are, with `needed` members of a group left.
-/// `holders` has the nodes of each member. It is 0 too if the group cannot be read now.
-pub(super) fn survivable_losses(holders: &[Vec<NodeId>], needed: usize) -> usize {
-    let Some(spare) = holders.len().checked_sub(needed) else { return 0 };
-
-    // The group is lost with all holders of `spare + 1` members. A group has at most five, so all
-    // choices of them are tried.
-    let nodes_of =
-        |members: Vec<&Vec<NodeId>>| BTreeSet::from_iter(members.into_iter().flatten()).len();
-    let fewest_nodes = choices(holders, spare + 1).map(nodes_of).min();
-    fewest_nodes.unwrap_or(0).saturating_sub(1)
-}
-
-/// Every way to choose so many of a few items. The bits of a number say which are chosen.
-fn choices<T>(items: &[T], count: usize) -> impl Iterator<Item = Vec<&T>> {
-    let chosen_by = |bits: u32| {
-        let chosen = items.iter().enumerate().filter(move |(at, _)| bits & (1 << at) != 0);
-        chosen.map(|(_, item)| item).collect()
-    };
-    (0_u32..1 << items.len()).filter(move |bits| bits.count_ones() as usize == count).map(chosen_by)
-}
-
 #[cfg(test)]
 mod tests {
-    use proptest::prelude::*;
 
     use super::*;
-
-    const NODES: u64 = 6;
-
-    /// Whether enough members are left without the nodes in this set of bits.
-    fn is_readable(holders: &[Vec<NodeId>], needed: usize, failed: u32) -> bool {
-        let is_up = |node: &NodeId| failed & (1 << node.0) == 0;
-        holders.iter().filter(|nodes| nodes.iter().any(is_up)).count() >= needed
-    }
-
-    proptest! {
-        #[test]
-        fn any_so_many_nodes_may_fail_and_not_one_more(
-            drawn in prop::collection::vec(prop::collection::btree_set(0..NODES, 0..4), 1..=5),
-            needed in 1..=3_usize,
-        ) {
-            let holders: Vec<Vec<_>> = drawn.into_iter().map(|nodes| nodes.into_iter().map(NodeId).collect()).collect();
-            let losses = survivable_losses(&holders, needed);
-            let survives = |count: usize| {
-                let mut sets = (0_u32..1 << NODES).filter(|set| set.count_ones() as usize == count);
-                sets.all(|failed| is_readable(&holders, needed, failed))
-            };
-
-            prop_assert!(survives(losses) || (losses == 0 && !survives(0)));
-            prop_assert!(!survives(losses + 1));
-        }
-    }
 
     #[test]
     fn a_scheme_promises_only_what_the_cluster_had_nodes_for() {

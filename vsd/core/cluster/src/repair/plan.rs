@@ -18,9 +18,8 @@ use vs_core::{
     layout::{DesiredState, Layout, Scheme},
     manifest::{ChunkRef, MisplacedReplica},
     state::{NodeState, ReplicaState},
+    survival::survivable_losses,
 };
-
-use super::margin;
 
 /// The redundancy of a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -237,7 +236,8 @@ impl GroupPlacement<'_> {
         plan
     }
 
-    /// How many more nodes the group survives, given what they report of each chunk.
+    /// How many more nodes the group survives, given what they report of each chunk. It is 0 too
+    /// if the group cannot be read now.
     pub fn survivable_losses(&self, held: impl Fn(NodeId, &ChunkHash) -> ReplicaState) -> usize {
         let mut stored = self.replicas_to_query();
         stored.retain(|(node, chunk)| held(*node, chunk) == ReplicaState::Stored);
@@ -247,7 +247,7 @@ impl GroupPlacement<'_> {
             replicas.map(|(node, _)| *node).collect()
         };
         let holders: Vec<_> = self.group.members.iter().map(holders_of).collect();
-        margin::survivable_losses(&holders, self.group.data_count)
+        survivable_losses(&holders, self.group.data_count).unwrap_or(0)
     }
 
     /// Whether the nodes that are `up` can restore the group, wherever its members are.
