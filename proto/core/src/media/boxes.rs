@@ -5,6 +5,31 @@ pub const VISUAL_ENTRY_BYTES: usize = 78;
 /// The size of an audio sample entry's fields before its child boxes. They end with the sample rate, in 16.16 bits.
 pub const AUDIO_ENTRY_BYTES: usize = 28;
 
+/// The beginning of a box. Its length may be anything, since it is not checked.
+#[derive(Clone, Copy, Debug)]
+pub struct BoxHeader {
+    pub kind: [u8; 4],
+    pub header_bytes: usize,
+    /// The length of the box, with its header.
+    pub length: u64,
+}
+
+impl BoxHeader {
+    /// The header of a box whose length has 64 bits.
+    pub const BYTES_MAX: usize = 16;
+
+    /// `None` if the bytes end within the header.
+    #[must_use]
+    pub fn parse(bytes: &[u8]) -> Option<Self> {
+        // A length of 1 means that the real length follows the kind.
+        let (header_bytes, length) = match u32_at(bytes, 0)? {
+            1 => (Self::BYTES_MAX, u64::from_be_bytes(*bytes.get(8..)?.first_chunk()?)),
+            length => (8, length.into()),
+        };
+        Some(Self { kind: *bytes.get(4..)?.first_chunk()?, header_bytes, length })
+    }
+}
+
 /// The boxes directly inside `parent`, with their contents. Stops at the first invalid one.
 pub fn boxes(parent: &[u8]) -> impl Iterator<Item = ([u8; 4], &[u8])> {
     let mut rest = parent;

@@ -7,6 +7,7 @@ pub mod index;
 pub mod kept_range;
 pub mod language;
 pub mod menu;
+pub mod moov;
 pub mod mp4;
 pub mod picture;
 pub mod rendition;

@@ -13,7 +13,7 @@ use bytes::{Bytes, BytesMut};
 use crate::{
     limit::INIT_BYTES_MAX,
     media::{
-        boxes::{boxes, find, find_in_visual_entry, u32_at},
+        boxes::{BoxHeader, boxes, find, find_in_visual_entry, u32_at},
         index::FragmentStart,
     },
 };
@@ -152,15 +152,8 @@ impl Splitter {
 
     /// The next complete box.
     fn next_box(&mut self) -> Result<Option<Mp4Box>, Mp4Error> {
-        let Some(&[a, b, c, d, ref name @ ..]) = self.pending.get(..8) else { return Ok(None) };
-        let kind = fourcc(name);
-        // A length of 1 means that the real length follows, in 64 bits.
-        let (header_bytes, length) = match u32::from_be_bytes([a, b, c, d]) {
-            1 => match self.pending.get(8..16) {
-                Some(large) => (16, be_u64(large)),
-                None => return Ok(None),
-            },
-            length => (8, length.into()),
+        let Some(BoxHeader { kind, header_bytes, length }) = BoxHeader::parse(&self.pending) else {
+            return Ok(None);
         };
 
         let length_max = if &kind == b"moov" { INIT_BYTES_MAX } else { FRAGMENT_BYTES_MAX };
@@ -547,12 +540,6 @@ impl<'a> RunTable<'a> {
             offset: next(TRUN_TIME_OFFSET).unwrap_or(0).cast_signed().into(),
         })
     }
-}
-
-fn fourcc(name: &[u8]) -> [u8; 4] {
-    let mut kind = [0; 4];
-    kind.copy_from_slice(&name[..4]);
-    kind
 }
 
 fn be_u32(bytes: &[u8]) -> u32 {

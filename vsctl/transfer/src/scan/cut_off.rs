@@ -2,11 +2,13 @@
 
 use std::io::{self, Read, Seek, SeekFrom};
 
+use vs_core::media::boxes::BoxHeader;
+
 const MATROSKA: [u8; 4] = [0x1a, 0x45, 0xdf, 0xa3];
 const ELEMENTS_MAX: usize = 10_000;
 
 /// The first bytes of an element at the top level of a file.
-pub(super) type Header = [u8; 16];
+type Header = [u8; 16];
 
 /// Whether an element says that it is longer than the file. It is `false` for other formats.
 pub fn is_cut_off(mut file: impl Read + Seek) -> io::Result<bool> {
@@ -34,12 +36,9 @@ pub fn is_cut_off(mut file: impl Read + Seek) -> io::Result<bool> {
 }
 
 /// `None` for bytes that are no box, which some cameras append.
-pub(super) fn mp4_length(header: Header) -> Option<u64> {
-    let length = match number(&header[..4]) {
-        1 => number(&header[8..]),
-        length => length,
-    };
-    header[4..8].iter().all(u8::is_ascii_lowercase).then_some(length)
+fn mp4_length(header: Header) -> Option<u64> {
+    let BoxHeader { kind, length, .. } = BoxHeader::parse(&header)?;
+    kind.iter().all(u8::is_ascii_lowercase).then_some(length)
 }
 
 /// After an id of four bytes, the leading zeros tell the width of the length. A length with all

@@ -7,17 +7,14 @@ use std::{
     path::Path,
 };
 
+use vs_core::media::moov::find_moov;
 use vs_library::files::{kinds::lowercase_extension, takeout::is_motion_photo};
-
-use super::cut_off::{Header, mp4_length};
 
 /// The key in the movie's header that ties it to its photo.
 const PHOTO_KEY: &[u8] = b"com.apple.quicktime.content.identifier";
 /// Three seconds take a few megabytes, and their header a few kilobytes.
 const FILE_BYTES_MAX: u64 = 32 << 20;
 const HEADER_BYTES_MAX: u64 = 256 << 10;
-/// A movie has so many boxes at the top, at most.
-const BOXES_MAX: usize = 16;
 
 /// The photo need not be there, since exports and syncs often separate the two.
 pub(crate) fn is_half_of_live_photo(path: &Path) -> bool {
@@ -31,22 +28,15 @@ pub(crate) fn is_half_of_live_photo(path: &Path) -> bool {
     is_movie && is_short() && header_of(path).is_ok_and(has_key)
 }
 
-/// The box `moov`. Empty if there is none.
+/// The content of the box `moov`. Empty if there is none.
 fn header_of(path: &Path) -> io::Result<Vec<u8>> {
     let mut file = File::open(path)?;
     let mut header = Vec::new();
-    let mut offset = 0_u64;
-    for _ in 0..BOXES_MAX {
-        let mut head = Header::default();
-        file.read_exact_at(&mut head, offset)?;
-        let Some(length) = mp4_length(head) else { break };
-
-        if head[4..].starts_with(b"moov") {
-            file.seek(SeekFrom::Start(offset))?;
-            file.take(length.min(HEADER_BYTES_MAX)).read_to_end(&mut header)?;
-            break;
-        }
-        offset = offset.saturating_add(length);
+    if let Some(moov) = find_moov(file.metadata()?.len(), |into, at| file.read_exact_at(into, at))?
+    {
+        let length = moov.content.end - moov.content.start;
+        file.seek(SeekFrom::Start(moov.content.start))?;
+        file.take(length.min(HEADER_BYTES_MAX)).read_to_end(&mut header)?;
     }
     Ok(header)
 }

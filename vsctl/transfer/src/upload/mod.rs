@@ -21,7 +21,6 @@ pub mod healable;
 mod input;
 pub mod limits;
 mod machine;
-mod mp4_index;
 pub mod one_file;
 pub mod options;
 mod plan;

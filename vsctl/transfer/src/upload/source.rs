@@ -24,12 +24,12 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::{Hash, Hasher},
     limit::{APPEND_BYTES_MAX, HEAD_START_BYTES_MIN, TAIL_BYTES_MAX},
+    media::moov::find_moov,
     pool::transfer_buffer,
     sync::lock,
     text::shell_quote_path,
 };
 
-use super::mp4_index::end_of_frames;
 use crate::scan::{
     discs::{bluray, dvd::Dvd, piece::Piece},
     naming::title_from_path,
@@ -266,11 +266,12 @@ impl FileSource {
         let source = self.clone();
         let read = move || {
             let size = source.version.size;
-            let start = end_of_frames(size, |offset| source.reader_at(offset))?;
+            let read_at = |into: &mut [u8], offset| source.reader_at(offset)?.read_exact(into);
+            let start = find_moov(size, read_at).ok()??.frames_end?;
             let length = usize::try_from(size - start).ok().filter(|it| *it <= TAIL_BYTES_MAX)?;
 
             let mut tail = vec![0; length];
-            source.reader_at(start).and_then(|mut file| file.read_exact(&mut tail)).ok()?;
+            read_at(&mut tail, start).ok()?;
             Some(Bytes::from(tail))
         };
 

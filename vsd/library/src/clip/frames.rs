@@ -16,7 +16,10 @@ use vsd_core_media::{
         original::{CUT_INDEX_BYTES_MAX, CutError, CutRequest},
         plan::{ClipPlan, clipped_streams, marks_us, no_keyframe},
     },
-    upload::{host::MediaHost, top_boxes::find_top_box, track_plan::MediaPlan},
+    upload::{
+        host::{MediaHost, find_moov},
+        track_plan::MediaPlan,
+    },
 };
 use vsd_core_state::meta::table::AssetRecord;
 
@@ -125,7 +128,7 @@ impl Clipper {
         let is_mp4 = head.get(4..8) == Some(b"ftyp") && !head.ends_with(b"qt  ");
         let brand = if is_mp4 { Brand::Mp4 } else { Brand::QuickTime };
 
-        let Some(index) = find_top_box(&original, asset.bytes, *b"moov").await? else {
+        let Some(index) = find_moov(&original, asset.bytes).await? else {
             return Ok(None);
         };
         match usize::try_from(index.end - index.start) {

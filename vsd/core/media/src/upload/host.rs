@@ -10,6 +10,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{Ballot, VideoId},
     limit::CHUNK_BYTES_MAX,
+    media::moov::MoovSearch,
 };
 use vsd_core_cluster::{cluster::NodeHost, derive::error::NotDerived};
 
@@ -246,4 +247,16 @@ pub enum UploadEvent<'a> {
         track: &'a str,
         why: &'a str,
     },
+}
+
+/// Returns where the content of the box `moov` lies in the host's file.
+pub async fn find_moov(
+    host: &impl MediaHost,
+    file_bytes: u64,
+) -> Result<Option<std::ops::Range<u64>>, Failure> {
+    let mut search = MoovSearch::new(file_bytes);
+    while let Some((offset, length)) = search.wanted() {
+        search.feed(&host.read_file(offset, length).await?);
+    }
+    Ok(search.found.map(|moov| moov.content))
 }

@@ -34,7 +34,6 @@ pub mod space;
 pub mod state;
 pub(crate) mod stored_part;
 pub mod stored_track;
-pub mod top_boxes;
 pub mod track_plan;
 pub mod trim;
 pub(crate) mod truncation;

@@ -5,6 +5,7 @@ use std::{collections::VecDeque, ops::Range};
 use bytes::Bytes;
 
 use super::{
+    host::find_moov,
     host::{MediaHost, ProcessError, Program},
     remux::{
         remuxer::{Remuxer, TrackBytes},
@@ -12,7 +13,6 @@ use super::{
         timeline::plan_timelines,
         unusual::Unusual,
     },
-    top_boxes::find_top_box,
     track_plan::{MediaPlan, TrackPlan},
 };
 
@@ -38,8 +38,7 @@ impl<'a, W: MediaHost> RemuxProgram<'a, W> {
         tracks: &[TrackPlan],
         file_bytes: u64,
     ) -> Result<Self, ProcessError> {
-        let found =
-            find_top_box(host, file_bytes, *b"moov").await.map_err(ProcessError::NotRunnable)?;
+        let found = find_moov(host, file_bytes).await.map_err(ProcessError::NotRunnable)?;
         let Some(range) = found.filter(|range| range.end - range.start <= INDEX_BYTES_MAX as u64)
         else {
             return Err(Unusual::from("its index is missing or too long").into());
