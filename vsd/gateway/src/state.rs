@@ -265,7 +265,7 @@ impl Gateway {
 
         let found = self.library().local().find_playable(caller, name)?;
         let video = Arc::new(found.video.clone());
-        let media = Box::pin(self.open_found(found)).await?;
+        let media = Box::pin(self.open_found(&found)).await?;
 
         // A title can look like the id of another video.
         if let Some(miss) = miss
@@ -283,12 +283,12 @@ impl Gateway {
         caller: &Caller,
         video: VideoRef<'_>,
     ) -> Result<Arc<Media>, Failure> {
-        self.open_found(state.find_playable(caller, video)?).await
+        self.open_found(&state.find_playable(caller, video)?).await
     }
 
     /// Opens a video that was already looked up. All callers share the cache, so this takes only a
     /// video whose caller was checked.
-    pub(crate) async fn open_found(&self, found: PlayableVideo) -> Result<Arc<Media>, Failure> {
+    pub(crate) async fn open_found(&self, found: &PlayableVideo) -> Result<Arc<Media>, Failure> {
         let id = found.video.id;
         let asset = &found.asset;
 
@@ -302,7 +302,7 @@ impl Gateway {
             is_damaged: asset.damaged,
         };
         let load = async {
-            tokio::task::block_in_place(|| Media::open(self.library(), &self.node.reader, &found))
+            tokio::task::block_in_place(|| Media::open(self.library(), &self.node.reader, found))
         };
         self.media.try_get_with(key, Box::pin(load)).await.map_err(Arc::unwrap_or_clone)
     }

@@ -90,7 +90,7 @@ async fn master_playlist(
         return live::media::multivariant(gateway, call, name, watching.for_player(headers)).await;
     }
 
-    let media = gateway.open_found(found).await?;
+    let media = gateway.open_found(&found).await?;
     Ok(typed(HLS, hls::master_playlist(&gateway.library().offered(&media)?, audience)))
 }
 

@@ -33,7 +33,11 @@ impl library_server::Library for Adapter {
         request: Request<v1::GetNeighboursRequest>,
     ) -> Reply<v1::Neighbours> {
         let (call, request) = split(request)?;
-        reply(self.library.neighbours(&call.caller, request.video.as_str().into()).await)
+        let neighbours = async {
+            let found = self.library.local().find_playable(&call.caller, &request.video)?;
+            self.library.neighbours(&call.caller, &found).await
+        };
+        reply(neighbours.await)
     }
 
     async fn list_playbacks(&self, _: Request<v1::ListPlaybacksRequest>) -> Reply<v1::Playbacks> {

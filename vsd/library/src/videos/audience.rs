@@ -21,7 +21,7 @@ use vsd_core_state::{
     meta::{
         View,
         table::{
-            AccountRecord, Placed, Principals, Scope, VideoAccess,
+            AccountRecord, Placed, Principals, Scope, VideoAccess, VideoRecord,
             age_rating::{AgeRating, MinimumAge},
             verdict::{Admission, DenialReason, Verdict},
         },
@@ -40,24 +40,7 @@ impl Library {
         let state = self.meta.local();
         let view = state.view();
         let video = find_video(&view, caller, id)?;
-        if !caller.may_change(&video.access) || view.security()?.is_none() {
-            return Ok(None);
-        }
-
-        let folder = video.folder();
-        let placed = Placed::new(&video, &folder);
-        let audiences = block_in_place(|| Audiences::new(&view, wall_ms()))?;
-        let audience = audiences.of(placed);
-        let links = audiences.links_to(placed);
-
-        let explain = |(account, verdict): &(&AccountRecord, Verdict<'_>)| {
-            account_access(&view, account, *verdict)
-        };
-        Ok(Some(v1::Audience {
-            summary: with_links(&summary(&audience), links > 0),
-            accounts: audience.verdicts.iter().map(explain).collect::<Result<_, _>>()?,
-            links: links as u64,
-        }))
+        audience_of(&view, caller, &video)
     }
 
     /// Gives the details of a video their [audience](Self::audience). That reads all accounts and
@@ -213,6 +196,32 @@ impl<'a> Tally<'a> {
             has_links: self.has_links,
         }
     }
+}
+
+/// Like [`Library::audience`], for a video that the caller may see.
+pub(super) fn audience_of(
+    view: &View<'_>,
+    caller: &Caller,
+    video: &VideoRecord,
+) -> Result<Option<v1::Audience>, Failure> {
+    if !caller.may_change(&video.access) || view.security()?.is_none() {
+        return Ok(None);
+    }
+
+    let folder = video.folder();
+    let placed = Placed::new(video, &folder);
+    let audiences = block_in_place(|| Audiences::new(view, wall_ms()))?;
+    let audience = audiences.of(placed);
+    let links = audiences.links_to(placed);
+
+    let explain = |(account, verdict): &(&AccountRecord, Verdict<'_>)| {
+        account_access(view, account, *verdict)
+    };
+    Ok(Some(v1::Audience {
+        summary: with_links(&summary(&audience), links > 0),
+        accounts: audience.verdicts.iter().map(explain).collect::<Result<_, _>>()?,
+        links: links as u64,
+    }))
 }
 
 fn account_access(

@@ -28,8 +28,8 @@ use vsd_meta::service::StateRead;
 
 use super::{
     describe::{DescribeContext, viewer_names},
-    find::{VideoRef, find_playable},
     list::PAGE_BYTES_MAX,
+    lookup::PlayableVideo,
     playlists::OpenedPlaylist,
     service::Library,
 };
@@ -169,12 +169,12 @@ impl Library {
 
     /// The episodes around a video, by this node's state.
     #[boxed]
-    pub async fn neighbours<'a>(
+    pub async fn neighbours(
         &self,
-        caller: &'a Caller,
-        video: VideoRef<'a>,
+        caller: &Caller,
+        found: &PlayableVideo,
     ) -> Result<v1::Neighbours, Failure> {
-        let video = find_playable(&self.meta.local().view(), caller, video)?;
+        let video = &found.video;
         let is_special = video.naming().season == Some(0);
         let history = match caller.viewer() {
             Some(viewer) if is_special => block_in_place(|| self.positions.history(viewer))?,
@@ -192,10 +192,10 @@ impl Library {
     pub async fn neighbours_of_clip(
         &self,
         caller: &Caller,
-        id: VideoId,
+        found: &PlayableVideo,
         in_folder: Option<v1::Order>,
     ) -> Result<v1::Neighbours, Failure> {
-        let video = find_playable(&self.meta.local().view(), caller, id)?;
+        let video = &found.video;
         let order = in_folder.map(|order| order_of(order).unwrap_or(Order::Name));
         let find = |listings: Listings<'_>| {
             Ok(Listings { page_viewer: Some(caller), ..listings }

@@ -30,7 +30,9 @@ use vsd_core_state::{
 use vsd_meta::service::StateRead;
 
 use super::{
+    audience::audience_of,
     find::{VideoRef, asset_of, find_video, find_video_among},
+    lookup::PlayableVideo,
     redundancy::{DAMAGE_ADVICE, PolicyContext, describe_scheme},
     service::Library,
     view_history::week_views,
@@ -67,18 +69,22 @@ impl Library {
         name: &str,
         consistency: Consistency,
     ) -> Result<v1::VideoDetail, Failure> {
-        self.detail_of(caller, VideoRef::Name(name), consistency).await
+        Ok(self.read_detail(caller, name.into(), consistency).await?.0)
     }
 
-    /// Like [`Self::detail`], also for a video whose id is known.
+    /// Looks a video up once for its page, which may also be in the trash. Returns its details with
+    /// their audience, and the video for all else that the page asks.
     #[boxed]
-    pub async fn detail_of<'a>(
+    pub async fn find_for_page<'a>(
         &self,
         caller: &'a Caller,
-        video: VideoRef<'a>,
-        consistency: Consistency,
-    ) -> Result<v1::VideoDetail, Failure> {
-        Ok(self.read_detail(caller, video, consistency).await?.0)
+        wanted: VideoRef<'a>,
+    ) -> Result<(v1::VideoDetail, PlayableVideo), Failure> {
+        // Stale reads are as new as the leader's state afterwards, if there is a quorum.
+        self.meta.freshest().await;
+        let (detail, found) = self.read_detail(caller, wanted, Consistency::Stale).await?;
+        let audience = audience_of(&found.state.view(), caller, &found.video)?;
+        Ok((v1::VideoDetail { audience, ..detail }, found))
     }
 
     /// Returns a video's details, with its redundancy measured by asking the nodes which of its chunks they have.
@@ -89,8 +95,8 @@ impl Library {
         name: &str,
         consistency: Consistency,
     ) -> Result<v1::VideoDetail, Failure> {
-        let (detail, state, asset) = self.read_detail(caller, name.into(), consistency).await?;
-        let redundancy = self.measure_redundancy(state, asset).await?;
+        let (detail, found) = self.read_detail(caller, name.into(), consistency).await?;
+        let redundancy = self.measure_redundancy(found.state, found.asset).await?;
         Ok(v1::VideoDetail { redundancy: Some(redundancy), ..detail })
     }
 
@@ -99,7 +105,7 @@ impl Library {
         caller: &Caller,
         wanted: VideoRef<'_>,
         consistency: Consistency,
-    ) -> Result<(v1::VideoDetail, StateRead, AssetRecord), Failure> {
+    ) -> Result<(v1::VideoDetail, PlayableVideo), Failure> {
         let (state, age_ms) = self.meta.read_with(consistency).await?;
         let record = match wanted {
             VideoRef::Id(id) => find_video(&state.view(), caller, id)?,
@@ -140,7 +146,7 @@ impl Library {
             is_for_later: is_in_own(&view, caller, PlaylistKind::WatchLater, record.id)?,
         };
         self.take_progress_of_copies(caller, detail.video.iter_mut().collect()).await?;
-        Ok((detail, state, asset))
+        Ok((detail, PlayableVideo { video: record, asset, state }))
     }
 
     /// Players try every word that was typed as a name, so most names are of no video. The catalog

@@ -131,13 +131,18 @@ pub fn find_own_video<'a>(
     video: impl Into<VideoRef<'a>>,
 ) -> Result<VideoRecord, Failure> {
     let video = find_video(view, caller, video)?;
+    check_may_change(caller, &video)?;
+    Ok(video)
+}
+
+pub(super) fn check_may_change(caller: &Caller, video: &VideoRecord) -> Result<(), Failure> {
     caller.require(Need::Scope(Scope::Upload))?;
 
     if !caller.may_change(&video.access) {
         let what = "uploaders can only change their own uploads";
         return Err(Failure::new(ErrorCode::Denied, what).hint("ask an operator"));
     }
-    Ok(video)
+    Ok(())
 }
 
 /// Finds a video whose tracks or redundancy are to change. Videos of the same file share those, so

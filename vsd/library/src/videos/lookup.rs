@@ -13,7 +13,7 @@ use vsd_core_state::{
 use vsd_meta::service::StateRead;
 
 use super::{
-    find::{VideoRef, asset_of, find_own_video, find_playable, find_video},
+    find::{VideoRef, asset_of, check_may_change, find_own_video, find_playable, find_video},
     reader::OpenVideo,
     service::Library,
 };
@@ -27,7 +27,7 @@ pub struct LibraryState(StateRead);
 pub struct PlayableVideo {
     pub video: VideoRecord,
     pub asset: AssetRecord,
-    state: StateRead,
+    pub(super) state: StateRead,
 }
 
 impl Library {
@@ -117,6 +117,10 @@ impl LibraryState {
 }
 
 impl PlayableVideo {
+    pub fn may_be_changed_by(&self, caller: &Caller) -> bool {
+        check_may_change(caller, &self.video).is_ok()
+    }
+
     pub fn is_open_stream(&self) -> Result<bool, Failure> {
         Ok(self.state.view().stream(self.video.id)?.is_some_and(|stream| stream.is_open()))
     }

@@ -53,7 +53,7 @@ pub(crate) async fn page(
     let queue = match in_playlist(&gateway, &call, video, list).await? {
         Some(queue) => queue,
         None if video.status() == VideoStatus::Ready => {
-            videos_around(&gateway, &call, video, ClipList { playlist: None, ..list }).await?
+            videos_around(&gateway, &call, &screen, ClipList { playlist: None, ..list }).await?
         }
         None => WatchQueue::nothing(list),
     };
@@ -109,16 +109,15 @@ async fn in_playlist(
 async fn videos_around(
     gateway: &Gateway,
     call: &Call,
-    video: &v1::Video,
+    Screen { video, found, .. }: &Screen,
     list: ClipList,
 ) -> Result<WatchQueue, Failure> {
     let library = gateway.library();
-    let id = video.video_id()?;
     let is_clip = video.video_kind() == VideoKind::Clip;
     let is_in_clip_list = is_clip && (list.all || list.timeline);
     if !is_in_clip_list {
         // A clip may be one of several parts, such as the first disc of a wedding.
-        let neighbours = library.neighbours(&call.caller, id.into()).await?;
+        let neighbours = library.neighbours(&call.caller, found).await?;
         if !is_clip || neighbours.count > 1 {
             return Ok(WatchQueue {
                 neighbours,
@@ -132,7 +131,7 @@ async fn videos_around(
     // These are the orders of the pages that list a folder.
     let order = if call.link.is_some() { v1::Order::Oldest } else { v1::Order::Name };
     let in_folder = (!list.timeline).then_some(order);
-    let neighbours = library.neighbours_of_clip(&call.caller, id, in_folder).await?;
+    let neighbours = library.neighbours_of_clip(&call.caller, found, in_folder).await?;
     let autoplay_mode = if list.all { AutoplayMode::Immediate } else { AutoplayMode::Offered };
     Ok(WatchQueue { neighbours, autoplay_mode, list, playlist: None })
 }

@@ -2,10 +2,10 @@
 
 use maud::{Markup, html};
 use vs_core::{error::Failure, state::NodeState};
-use vs_wire::v1::{self, Consistency, StreamState, VideoStatus};
+use vs_wire::v1::{self, StreamState, VideoStatus};
 use vsd_base::call::Call;
 use vsd_core_state::meta::table::Role;
-use vsd_library::videos::find::VideoRef;
+use vsd_library::videos::{find::VideoRef, lookup::PlayableVideo};
 use vsd_meta::service::cluster_view::addrs_with_role;
 
 use super::{
@@ -34,6 +34,7 @@ pub(crate) enum PlayerContext {
 /// A video as a page shows it.
 pub(crate) struct Screen {
     pub(crate) video: v1::Video,
+    pub(super) found: PlayableVideo,
     detail: v1::VideoDetail,
     pub(crate) markup: Markup,
     may_change: bool,
@@ -52,16 +53,13 @@ impl Screen {
     ) -> Result<Self, Failure> {
         let caller = &call.caller;
         let library = gateway.library();
-        let state = library.freshest().await;
-        let mut detail = library.detail_of(caller, wanted, Consistency::Stale).await?;
-        library.add_audience(caller, &mut detail)?;
+        let (mut detail, found) = library.find_for_page(caller, wanted).await?;
         let video = detail.video.take().unwrap_or_default();
-        let id = video.video_id()?;
-        let may_change = context != PlayerContext::Embedded && state.may_change(caller, id);
+        let may_change = context != PlayerContext::Embedded && found.may_be_changed_by(caller);
 
         let mut media = None;
         if video.status() == VideoStatus::Ready {
-            media = Some(gateway.open_in(state, caller, id.into()).await?);
+            media = Some(gateway.open_found(&found).await?);
         }
         let recording_bytes =
             media.as_ref().and_then(|media| Some(media.recording()?.as_original().bytes));
@@ -93,7 +91,7 @@ impl Screen {
             }
             None => (why_not_playable(&video, may_change), None),
         };
-        Ok(Self { video, detail, markup, may_change, recording_bytes, script, gateways })
+        Ok(Self { video, found, detail, markup, may_change, recording_bytes, script, gateways })
     }
 
     /// The player, what is known of its video, and the messages.

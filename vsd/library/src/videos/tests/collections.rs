@@ -47,8 +47,13 @@ async fn ids_on(library: &TempLibrary, call: &Call, shelf: Shelf, name: &str) ->
 }
 
 async fn next_after(library: &TempLibrary, video: &str) -> Option<String> {
-    let neighbours =
-        library.neighbours(&anybody().caller, video.into()).await.expect("it is found");
+    let neighbours = library
+        .neighbours(
+            &anybody().caller,
+            &library.local().find_playable(&anybody().caller, video).expect("it is found"),
+        )
+        .await
+        .expect("they are listed");
     neighbours.next.map(|video| video.title)
 }
 

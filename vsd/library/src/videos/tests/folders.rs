@@ -55,8 +55,13 @@ async fn an_episode_is_found_by_its_stored_title_and_by_the_one_that_is_shown() 
 async fn an_episode_knows_the_one_after_it() {
     let library = household().await;
 
-    let around =
-        library.neighbours(&Caller::AuthDisabled, "S01E02".into()).await.expect("it is found");
+    let around = library
+        .neighbours(
+            &Caller::AuthDisabled,
+            &library.local().find_playable(&Caller::AuthDisabled, "S01E02").expect("it is found"),
+        )
+        .await
+        .expect("they are listed");
 
     assert_eq!((around.number, around.count, around.previous), (1, 2, None));
     assert_eq!(around.next.expect("there is one").title, "Coast S01E10 Ebb");

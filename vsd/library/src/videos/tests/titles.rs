@@ -250,7 +250,11 @@ async fn clips_have_their_neighbours_among_clips() {
         [(None, "d b"), (Some(Order::Name), " b"), (Some(Order::Oldest), "b c")]
     {
         let found = library
-            .neighbours_of_clip(&anybody().caller, clip, in_folder)
+            .neighbours_of_clip(
+                &anybody().caller,
+                &library.local().find_playable(&anybody().caller, clip).expect("it is found"),
+                in_folder,
+            )
             .await
             .expect("it is found");
         let titles = [found.previous, found.next].map(|video| video.unwrap_or_default().title);
