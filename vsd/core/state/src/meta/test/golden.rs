@@ -23,8 +23,8 @@ use vs_core::{
 
 use super::{
     access, apps, channels, cleared_facts, cluster_size, content, daily_views, derived, edit_basis,
-    events, family, groups, kinds, ladder, library, live, living_room, notifiers, pieces,
-    playlists, recovery, restore, tiers, upgrade, version_25,
+    events, golden_24, golden_25, groups, kinds, ladder, library, live, notifiers, pieces,
+    playlists, recovery, restore, tiers, upgrade,
 };
 use crate::{
     meta::{
@@ -406,30 +406,33 @@ fn commands_of_all_releases_still_decode() {
         &cleared_facts::entries(),
         include_bytes!("../golden/commands-v24-cleared-facts.bin"),
     );
-    assert_written_as(&family::entries(), include_bytes!("../golden/commands-v24-family.bin"));
     assert_written_as(
-        &living_room::entries(),
+        &golden_24::family_entries(),
+        include_bytes!("../golden/commands-v24-family.bin"),
+    );
+    assert_written_as(
+        &golden_24::living_room_entries(),
         include_bytes!("../golden/commands-v24-living-room.bin"),
     );
     assert_written_as(
         &daily_views::served_bytes_entries(),
         include_bytes!("../golden/commands-v24-served-bytes.bin"),
     );
-    assert_written_as(&version_25::entries(), include_bytes!("../golden/commands-v25.bin"));
+    assert_written_as(&golden_25::entries(), include_bytes!("../golden/commands-v25.bin"));
     assert_written_as(
-        &version_25::access_entries(),
+        &golden_25::access_entries(),
         include_bytes!("../golden/commands-v25-access.bin"),
     );
     assert_written_as(
-        &version_25::stripe_entries(),
+        &golden_25::stripe_entries(),
         include_bytes!("../golden/commands-v25-stripes.bin"),
     );
     assert_written_as(
-        &version_25::recovery_entries(),
+        &golden_25::recovery_entries(),
         include_bytes!("../golden/commands-v25-recovery.bin"),
     );
     assert_written_as(
-        &version_25::picture_entries(),
+        &golden_25::picture_entries(),
         include_bytes!("../golden/commands-v25-pictures.bin"),
     );
     assert_written_as(&upgrade::entries(), include_bytes!("../golden/commands-v26.bin"));

@@ -5,11 +5,11 @@ use vs_core::id::{Epoch, NodeId, Version};
 use super::organisation;
 use crate::{
     meta::{
-        Command, CommandEntry, PieceCommand,
-        table::{LeaderTerm, Reason, SettingName},
+        Command, CommandEntry, PieceCommand, RunRequest,
+        table::{LeaderTerm, Reason, SettingName, renditions::RenditionRules},
     },
     testing::{
-        pieces::{PieceAct, VAAPI, X264, act, commands, lease, of_360p, put},
+        pieces::{PieceAct, VAAPI, X264, act, commands, lease, of_360p, put, run_request},
         tracks::{ASSET, accept, refuse, with_video},
     },
 };
@@ -41,6 +41,17 @@ pub(super) fn entries() -> Vec<CommandEntry> {
 fn placed(pieces_added: u64) -> Command {
     let term = LeaderTerm::new(0, NodeId(0));
     Command::AssetPlaced { asset: ASSET, version: Version(1), epoch: Epoch(3), term, pieces_added }
+}
+
+#[test]
+fn a_draft_is_completed_by_the_rules_that_it_began_with() {
+    let mut meta = with_video();
+    act(&mut meta, "360p", PieceAct::TakeAndPut(0));
+
+    let next = run_request(&meta.asset(ASSET), "360p", 1);
+    let by_new_rules = RunRequest { rules: RenditionRules::V2, ..next.clone() };
+    refuse(&mut meta, of_360p(PieceCommand::Take(by_new_rules)), Reason::PieceMismatch);
+    accept(&mut meta, [of_360p(PieceCommand::Take(next))]);
 }
 
 #[test]

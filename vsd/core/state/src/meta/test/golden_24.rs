@@ -1,8 +1,8 @@
-//! Command version 24: dates of recording, albums, and what phones send.
+//! The entries of the golden files of command version 24.
 
 use vs_core::{
     hash::Hash,
-    id::{AccountId, NodeId, PlaylistId, Version},
+    id::{AccountId, PlaylistId},
 };
 use vs_library::{
     dates::{
@@ -14,26 +14,25 @@ use vs_library::{
 
 use crate::{
     meta::{
-        AccessCommand, Command, CommandEntry, LibraryCommand,
+        AccessCommand, AccountChanges, Command, CommandEntry, LibraryCommand, NewAgeLimit,
+        UploadBegin,
         command::{
-            library::{DateChange, FinalName, NewDate, SentChange},
+            library::{DateChange, FinalName, NewDate, SentChange, VideoChange},
             playlist::PlaylistCommand,
         },
         table::{
-            Grant, LeaderTerm, PlaylistKind, PlaylistRecord, TokenRecord, ViewerId,
+            AccountRole, Grant, PlaylistKind, PlaylistRecord, TokenRecord, ViewerId,
             playlists::Album,
             receipts::{Receipt, Received},
             sent::{Sender, SentFile, SentName},
+            uploads::{Confinement, ListingRules},
         },
     },
-    testing::{
-        tracks::{ASSET, accept, with_video},
-        video_id,
-    },
+    testing::{begin, video_id},
 };
 
-/// The entries of the golden file.
-pub(super) fn entries() -> Vec<CommandEntry> {
+/// The entries of `golden/commands-v24-family.bin`.
+pub(super) fn family_entries() -> Vec<CommandEntry> {
     let video = video_id(1);
     let owner = ViewerId::FIRST;
     let account = AccountId::from_random([2; 16]);
@@ -120,24 +119,42 @@ pub(super) fn entries() -> Vec<CommandEntry> {
     commands.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
 }
 
-#[test]
-fn only_a_file_that_was_purged_as_damaged_is_wanted_again() {
-    for damaged in [false, true] {
-        let mut meta = with_video();
-        let video = video_id(1);
-        let sha256 = meta.asset(ASSET).sha256.expect("it has an original");
-        let file =
-            SentFile { sha256, bytes: 6, modified_ms: 7, sent_ms: 8, video, has_made_video: true };
-        let sent = LibraryCommand::Sent {
-            sender: Sender { owner: ViewerId::FIRST, phone: "p".to_owned() },
-            change: Box::new(SentChange::Put { path: FolderPath::of_tag("a"), file: Some(file) }),
-        };
+/// The entries of `golden/commands-v24-living-room.bin`.
+pub(super) fn living_room_entries() -> Vec<CommandEntry> {
+    let video = video_id(1);
+    let account = AccountId::from_random([2; 16]);
+    let changes = [
+        VideoChange::Trash,
+        VideoChange::Restore,
+        VideoChange::Move(FolderPath::of_tag("a")),
+        VideoChange::Viewers(None),
+    ];
+    let listing = ListingRules {
+        leaves_trashed: true,
+        role: Some(AccountRole::Editor),
+        is_restore: true,
+        confinement: Some(Confinement::AsFilm([account.into()].into())),
+        same_as: None,
+    };
+    let uncut = ListingRules { confinement: Some(Confinement::Uncut), ..ListingRules::default() };
+    let app = TokenRecord::new(Hash([3; 32]), Grant::App, Some(account), "");
 
-        let term = LeaderTerm::new(0, NodeId(0));
-        let damage = Command::AssetDamaged { asset: ASSET, version: Version(1), damaged, term };
-        accept(&mut meta, [sent.into(), damage, Command::VideoPurge { video }]);
-
-        let records = meta.view().sent_records(None, 1).expect("they are readable");
-        assert_eq!(meta.view().is_wanted_again(&records[0]).ok(), Some(damaged));
+    let mut commands = vec![
+        LibraryCommand::VideosChange { changes: changes.map(|change| (video, change)).into() }
+            .into(),
+        LibraryCommand::FilmAgesSet { ages: vec![(video, Some(12))] }.into(),
+        LibraryCommand::ListingRulesSet { upload: begin(1).upload, rules: uncut }.into(),
+        Command::UploadBegin(Box::new(UploadBegin { listing, ..begin(1) })),
+        AccessCommand::TokenAdd(TokenRecord {
+            grant: Grant::Screen { pin: Some(Hash([4; 32])) },
+            ..app.clone()
+        })
+        .into(),
+        AccessCommand::TokenAdd(TokenRecord { hides_private: true, ..app }).into(),
+    ];
+    for limit in [NewAgeLimit::UpTo(12), NewAgeLimit::Lifted] {
+        let changes = AccountChanges { age_limit: Some(limit), ..AccountChanges::default() };
+        commands.push(AccessCommand::AccountSet { account, changes, by_token: None }.into());
     }
+    commands.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
 }

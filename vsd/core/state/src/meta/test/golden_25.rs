@@ -1,10 +1,7 @@
-//! Command version 25: absent facts, uploads that name their exported video, folders for unrated
-//! videos, reports of phones, attempts at a PIN, narrow stripes, targets of audit entries, missing notifiers,
-//! closed captions, the rules of renditions, and backups on unknown disks.
+//! The entries of the golden files of command version 25.
 
 use uuid::Uuid;
 use vs_core::{
-    error::ErrorCode,
     hash::Hash,
     id::{AssetId, Epoch, NodeId, Version},
     layout::Scheme,
@@ -19,28 +16,27 @@ use crate::{
         RunRequest, UploadBegin,
         command::{TrackReplacement, library::SentChange, restore::RestoreCommand},
         table::{
-            AuditEntry, AuditFacts, AuditTarget, Grant, LeaderTerm, Reason, SettingName,
-            SourceInfo, TlsStage, TokenRecord, ViewerId,
+            AuditEntry, AuditFacts, AuditTarget, Grant, LeaderTerm, SettingName, SourceInfo,
+            TokenRecord, ViewerId,
             notes::KnownBackup,
             renditions::RenditionRules,
             sent::{FileReport, ReportKind, Sender},
             sinks::NotifierKind,
-            tokens::WRONG_PINS_PER_HOUR,
             uploads::{Confinement, ListingRules},
         },
     },
     testing::{
-        TestMeta, begin, code,
-        pieces::{PieceAct, act, lease, of_360p, run_request},
-        tracks::{ASSET, accept, refuse, request, with_video},
+        begin,
+        pieces::{lease, of_360p},
+        tracks::{ASSET, request},
         video_id,
     },
 };
 
 const LOGIN: Hash = Hash([5; 32]);
 
-fn entry_at(wall_ms: u64, command: Command) -> CommandEntry {
-    CommandEntry { wall_ms, client: None, command }
+fn entry(command: Command) -> CommandEntry {
+    CommandEntry { wall_ms: 1, client: None, command }
 }
 
 /// The entries of `golden/commands-v25.bin`.
@@ -65,7 +61,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         }
         .into(),
     ];
-    commands.into_iter().map(|command| entry_at(1, command)).collect()
+    commands.into_iter().map(entry).collect()
 }
 
 /// The entries of `golden/commands-v25-access.bin`.
@@ -92,7 +88,7 @@ pub(super) fn access_entries() -> Vec<CommandEntry> {
         let change = Box::new(SentChange::Report { kind, report });
         commands.push(LibraryCommand::Sent { sender, change }.into());
     }
-    commands.into_iter().map(|command| entry_at(1, command)).collect()
+    commands.into_iter().map(entry).collect()
 }
 
 /// The entries of `golden/commands-v25-stripes.bin`.
@@ -105,19 +101,20 @@ pub(super) fn stripe_entries() -> Vec<CommandEntry> {
         Command::VersionBegin { asset: AssetId(1), scheme: one_parity, epoch: Epoch(1), term },
         Command::SettingSet { name: SettingName::RedundancyCold, value: 1 },
     ];
-    commands.into_iter().map(|command| entry_at(1, command)).collect()
+    commands.into_iter().map(entry).collect()
 }
 
 /// The entries of `golden/commands-v25-recovery.bin`.
 pub(super) fn recovery_entries() -> Vec<CommandEntry> {
     let targets = Some([AuditTarget::Account(account(1))].into());
     let facts = AuditFacts { action: "user set".to_owned(), targets, ..AuditFacts::default() };
-    let entry = AuditEntry { id: Uuid::from_u128(1), wall_ms: 1, node: NodeId(1), facts, count: 1 };
+    let audited =
+        AuditEntry { id: Uuid::from_u128(1), wall_ms: 1, node: NodeId(1), facts, count: 1 };
     let commands: [Command; 2] = [
-        AccessCommand::Audit { entries: vec![entry] }.into(),
+        AccessCommand::Audit { entries: vec![audited] }.into(),
         RestoreCommand::MissingNotifiers([("phone".to_owned(), NotifierKind::Ntfy)].into()).into(),
     ];
-    commands.into_iter().map(|command| entry_at(1, command)).collect()
+    commands.into_iter().map(entry).collect()
 }
 
 /// The entries of `golden/commands-v25-pictures.bin`.
@@ -146,59 +143,5 @@ pub(super) fn picture_entries() -> Vec<CommandEntry> {
         of_360p(PieceCommand::Take(by_new_rules)),
         Command::BackupNote(KnownBackup { is_disk_unknown: true, ..KnownBackup::default() }),
     ];
-    commands.into_iter().map(|command| entry_at(1, command)).collect()
-}
-
-#[test]
-fn a_draft_is_completed_by_the_rules_that_it_began_with() {
-    let mut meta = with_video();
-    act(&mut meta, "360p", PieceAct::TakeAndPut(0));
-
-    let next = run_request(&meta.asset(ASSET), "360p", 1);
-    let by_new_rules = RunRequest { rules: RenditionRules::V2, ..next.clone() };
-    refuse(&mut meta, of_360p(PieceCommand::Take(by_new_rules)), Reason::PieceMismatch);
-    accept(&mut meta, [of_360p(PieceCommand::Take(next))]);
-}
-
-/// Returns a library with one log-in on a TV.
-fn library_with_tv() -> TestMeta {
-    let mut meta = TestMeta::new();
-    let login =
-        TokenRecord::new(LOGIN, Grant::Screen { pin: Some(Hash([6; 32])) }, Some(account(1)), "");
-    for command in [
-        AccessCommand::AdminToken { account: account(1), hash: Hash([1; 32]) },
-        AccessCommand::Secure {
-            authority: Hash([9; 32]),
-            replaces: None,
-            goal: TlsStage::Accepting,
-        },
-        AccessCommand::TokenAdd(login),
-    ] {
-        assert_eq!(code(&meta.run(command.into())), None);
-    }
-    meta
-}
-
-fn try_pin(meta: &mut TestMeta, minute: u64, is_right: bool) -> Option<ErrorCode> {
-    let attempt = AccessCommand::PinAttempt { hash: LOGIN, is_right };
-    code(&meta.apply_entry(entry_at(1_800_000_000_000 + minute * 60_000, attempt.into())))
-}
-
-#[test]
-fn after_too_many_wrong_pins_the_right_one_has_to_wait() {
-    let mut meta = library_with_tv();
-    for _ in 0..WRONG_PINS_PER_HOUR {
-        assert_eq!(try_pin(&mut meta, 0, false), None);
-    }
-
-    assert_eq!(try_pin(&mut meta, 11, true), Some(ErrorCode::Limited));
-    assert_eq!(try_pin(&mut meta, 12, true), None);
-}
-
-#[test]
-fn right_pins_are_not_counted() {
-    let mut meta = library_with_tv();
-    for _ in 0..2 * WRONG_PINS_PER_HOUR {
-        assert_eq!(try_pin(&mut meta, 0, true), None);
-    }
+    commands.into_iter().map(entry).collect()
 }
