@@ -3,6 +3,7 @@
 use std::{net::SocketAddr, path::PathBuf, process::ExitCode};
 
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
+use vs_client::cli::flags::host_port;
 use vs_client::cli::{
     ColorWhen, Guess,
     completion::{self, Shell},
@@ -22,7 +23,7 @@ use crate::{
     commands::{
         admin_token,
         background::{log_file, start, status, stop},
-        config_flags::{ConfigFlags, host_port},
+        config_flags::ConfigFlags,
         extract, fsck, healthcheck, init, inspect, lost_key, new_key, recover, serve, snapshot,
         stopped_node::NodeArgs,
     },

@@ -136,13 +136,13 @@ fn fragmented_mp4() {
 
 /// The corpus is the content of the `moov` of an MP4 and of a MOV.
 #[test]
-fn original_cuts() {
-    Target { runs: 5_000, ..target("original-cut", Vec::new(), |_| false) }.run();
+fn sample_tables() {
+    Target { runs: 5_000, ..target("sample-table", Vec::new(), |_| false) }.run();
 }
 
 #[test]
-fn sample_tables() {
-    Target { runs: 5_000, ..target("sample-table", Vec::new(), |_| false) }.run();
+fn original_cuts() {
+    Target { runs: 5_000, ..target("original-cut", Vec::new(), |_| false) }.run();
 }
 
 #[test]

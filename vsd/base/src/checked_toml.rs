@@ -2,7 +2,12 @@
 //!
 //! The checksum is a comment, so earlier releases read such a file, and drop it when they rewrite it.
 
+use std::{fs, io, path::Path};
+
+use serde::{Serialize, de::DeserializeOwned};
 use vs_core::crc::Crc;
+
+use crate::files::write_atomically;
 
 const LABEL: &str = "# crc32c ";
 
@@ -30,6 +35,19 @@ impl Integrity {
 /// Appends the line with the checksum to TOML that ends with a line break.
 pub fn with_checksum(body: &str) -> String {
     format!("{body}{LABEL}{:08x}\n", Crc::of(body.as_bytes()).0)
+}
+
+/// Reads a file that proves nothing unless it is intact. `None` if it is missing or damaged.
+pub fn read_if_intact<T: DeserializeOwned>(path: &Path) -> Option<T> {
+    let text = fs::read_to_string(path).ok()?;
+    let is_intact = Integrity::of(text.as_bytes()) == Integrity::Intact;
+    if is_intact { toml::from_str(&text).ok() } else { None }
+}
+
+/// Replaces a file with this value and its checksum.
+pub fn write_checked(dir: &Path, file: &str, value: &impl Serialize) -> io::Result<()> {
+    let text = toml::to_string(value).map_err(io::Error::other)?;
+    write_atomically(dir, file, &with_checksum(&text))
 }
 
 #[cfg(test)]

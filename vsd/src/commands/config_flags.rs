@@ -165,11 +165,6 @@ fn is_token_on_stdin(key: &str, value: &str) -> bool {
     key == "node.token_file" && value == "-"
 }
 
-/// Parses a flag's value as `HOST:PORT`.
-pub(crate) fn host_port(text: &str) -> Result<String, String> {
-    if is_host_port(text) { Ok(text.to_owned()) } else { Err(not_host_port(text)) }
-}
-
 fn socket_addr(text: &str) -> Result<SocketAddr, String> {
     let why = "expected an IP address, such as 127.0.0.1:7400 or [::]:7400";
     text.parse().map_err(|_| if is_host_port(text) { why.to_owned() } else { not_host_port(text) })

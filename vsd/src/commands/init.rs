@@ -5,6 +5,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use clap::Args;
 use vs_client::cli::complete_hint;
+use vs_client::cli::flags::host_port;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{ClusterId, NodeId},
@@ -22,7 +23,7 @@ use vsd_core_engine::{copies::dirs::Copies, storage::Disk};
 use vsd_store::storage::{disk::ReadOnlyDisk, topology::Topology};
 
 use super::{
-    config_flags::{ConfigFlags, host_port},
+    config_flags::ConfigFlags,
     file_owner::{FileOwner, check_access},
     new_chunk_dirs::NewChunkDirs,
 };

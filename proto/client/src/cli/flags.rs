@@ -91,6 +91,14 @@ pub fn endpoints(text: &str) -> Result<Endpoints, String> {
     }
 }
 
+/// Parses a flag's value as `HOST:PORT`.
+///
+/// # Errors
+/// When it is none.
+pub fn host_port(text: &str) -> Result<String, String> {
+    if is_host_port(text) { Ok(text.to_owned()) } else { Err(not_host_port(text)) }
+}
+
 /// The message for an invalid address. It gives the right form if only the port or the brackets of
 /// IPv6 are missing.
 #[must_use]

@@ -8,10 +8,7 @@ use std::{
 
 use clap::Args;
 use clap_complete::ArgValueCompleter;
-use vs_client::{
-    cli::flags::{is_host_port, not_host_port},
-    rpc,
-};
+use vs_client::{cli::flags::host_port, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
@@ -72,10 +69,6 @@ pub(crate) struct AddArgs {
     weight: Option<u32>,
     #[command(flatten)]
     pub(crate) wait: WaitArgs,
-}
-
-fn host_port(text: &str) -> Result<String, String> {
-    if is_host_port(text) { Ok(text.to_owned()) } else { Err(not_host_port(text)) }
 }
 
 impl AddArgs {

@@ -233,6 +233,7 @@ impl Findings {
         let has_only = |text: &str, marks: &str| {
             !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || marks.contains(c))
         };
+        let is_origin = |text: &str| matches!(text.split_once("://"), Some(("http" | "https", host)) if has_only(host, "-._:[]"));
 
         for host in &gateway.hosts {
             self.require(
@@ -242,11 +243,8 @@ impl Findings {
             );
         }
         for origin in &gateway.cors_origins {
-            let parts = origin.split_once("://");
-            let is_origin =
-                matches!(parts, Some(("http" | "https", host)) if has_only(host, "-._:[]"));
             self.require(
-                is_origin,
+                is_origin(origin),
                 "gateway.cors_origins",
                 format!("`{origin}` is not an origin such as https://example.org"),
             );
@@ -262,11 +260,8 @@ impl Findings {
         for (key, url) in
             [("gateway.url", &gateway.url), ("gateway.jellyfin_url", &gateway.jellyfin_url)]
         {
-            let parts = url.trim_end_matches('/').split_once("://");
-            let is_url =
-                matches!(parts, Some(("http" | "https", host)) if has_only(host, "-._:[]"));
             self.require(
-                url.is_empty() || is_url,
+                url.is_empty() || is_origin(url.trim_end_matches('/')),
                 key,
                 "is not an origin such as https://films.example.org: the library needs a host name of \
                  its own, and no path",

@@ -8,10 +8,7 @@ use std::{collections::BTreeMap, fs, io, path::Path};
 
 use uuid::Uuid;
 use vs_core::error::Failure;
-use vsd_base::{
-    checked_toml::{Integrity, with_checksum},
-    files::write_atomically,
-};
+use vsd_base::checked_toml::{read_if_intact, write_checked};
 use vsd_core_cluster::journal::{
     position::{Divergence, LogPosition},
     writer::JournalSource,
@@ -72,12 +69,9 @@ pub fn check(meta_dir: &Path, disks: &DiskSurvey, own_addr: String) -> Result<()
 
 /// Reads the bounds. A damaged file proves nothing, and is ignored.
 fn read(meta_dir: &Path) -> Bounds {
-    let text = fs::read_to_string(meta_dir.join(FILE)).unwrap_or_default();
-    let is_intact = Integrity::of(text.as_bytes()) == Integrity::Intact;
-    if is_intact { toml::from_str(&text).unwrap_or_default() } else { Bounds::default() }
+    read_if_intact(&meta_dir.join(FILE)).unwrap_or_default()
 }
 
 fn write(meta_dir: &Path, bounds: &Bounds) -> io::Result<()> {
-    let text = toml::to_string(bounds).map_err(io::Error::other)?;
-    write_atomically(meta_dir, FILE, &with_checksum(&text))
+    write_checked(meta_dir, FILE, bounds)
 }

@@ -2,24 +2,18 @@
 
 use std::{fs, io, path::Path};
 
-use vsd_base::{
-    checked_toml::{Integrity, with_checksum},
-    files::write_atomically,
-};
+use vsd_base::checked_toml::{read_if_intact, write_checked};
 use vsd_core_cluster::journal::position::LogPosition;
 
 const FILE: &str = "position.toml";
 
 /// Reads the stamp of a directory. A damaged one proves nothing, and is ignored.
 pub(super) fn read(dir: &Path) -> Option<LogPosition> {
-    let text = fs::read_to_string(dir.join(FILE)).ok()?;
-    let is_intact = Integrity::of(text.as_bytes()) == Integrity::Intact;
-    if is_intact { toml::from_str(&text).ok() } else { None }
+    read_if_intact(&dir.join(FILE))
 }
 
 pub(super) fn write(dir: &Path, position: LogPosition) -> io::Result<()> {
-    let text = toml::to_string(&position).map_err(io::Error::other)?;
-    write_atomically(dir, FILE, &with_checksum(&text))
+    write_checked(dir, FILE, &position)
 }
 
 pub(super) fn remove(dir: &Path) -> io::Result<()> {

@@ -70,6 +70,7 @@ struct KafkaOptions {
 
 /// The pieces of a URL. [`Uri`] cannot take them apart, because Kafka has several hosts.
 pub(super) struct Pieces<'a> {
+    pub(super) scheme: &'a str,
     pub(super) user: Option<String>,
     pub(super) hosts: &'a str,
     /// The URL's path, without its leading slash.
@@ -80,11 +81,10 @@ pub(super) struct Pieces<'a> {
 impl Address {
     pub(super) fn parse(url: &str) -> Result<Self, Failure> {
         check_is_plain(url)?;
-        let (scheme, rest) = url.split_once("://").unwrap_or_default();
-        let pieces = Pieces::split(rest)?;
-        match scheme {
+        let pieces = Pieces::split(url)?;
+        match pieces.scheme {
             "http" | "https" => webhook(url, &pieces).map(Self::Webhook),
-            "amqp" | "amqps" => amqp(scheme == "amqps", pieces).map(Self::Amqp),
+            "amqp" | "amqps" => amqp(pieces).map(Self::Amqp),
             "kafka" => kafka(pieces).map(Self::Kafka),
             _ => {
                 Err(invalid("it must start with http://, https://, amqp://, amqps:// or kafka://"))
@@ -104,11 +104,12 @@ impl Address {
 }
 
 impl<'a> Pieces<'a> {
-    pub(super) fn split(after_scheme: &'a str) -> Result<Self, Failure> {
+    pub(super) fn split(url: &'a str) -> Result<Self, Failure> {
+        let (scheme, after_scheme) = url.split_once("://").unwrap_or_default();
         let (before_query, query) = after_scheme.split_once('?').unwrap_or((after_scheme, ""));
         let (authority, path) = before_query.split_once('/').unwrap_or((before_query, ""));
         let Some((user, hosts)) = authority.rsplit_once('@') else {
-            return Ok(Self { user: None, hosts: authority, path, query });
+            return Ok(Self { scheme, user: None, hosts: authority, path, query });
         };
 
         if user.contains(':') {
@@ -116,7 +117,7 @@ impl<'a> Pieces<'a> {
                 "for a broker, use USER@HOST and `--secret-file FILE`; webhooks have no login",
             ));
         }
-        Ok(Self { user: Some(decoded(user)?), hosts, path, query })
+        Ok(Self { scheme, user: Some(decoded(user)?), hosts, path, query })
     }
 }
 
@@ -140,7 +141,8 @@ fn webhook(url: &str, pieces: &Pieces<'_>) -> Result<Uri, Failure> {
     url.parse().map_err(invalid)
 }
 
-fn amqp(uses_tls: bool, pieces: Pieces<'_>) -> Result<AmqpAddress, Failure> {
+fn amqp(pieces: Pieces<'_>) -> Result<AmqpAddress, Failure> {
+    let uses_tls = pieces.scheme == "amqps";
     let options: AmqpOptions = serde_urlencoded::from_str(pieces.query).map_err(invalid)?;
     let (host, port) = host_and_port(pieces.hosts, if uses_tls { 5671 } else { 5672 })?;
     Ok(AmqpAddress {

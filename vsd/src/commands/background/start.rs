@@ -11,6 +11,7 @@ use std::{
 
 use clap::Args;
 use vs_client::cli::complete_hint;
+use vs_client::cli::flags::host_port;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::shell_quote_path,
@@ -38,7 +39,7 @@ use super::{
     unit::Unit,
 };
 use crate::commands::{
-    config_flags::{ConfigFlags, host_port, install_hint_target, with_file_of_only_node},
+    config_flags::{ConfigFlags, install_hint_target, with_file_of_only_node},
     file_owner::{FileOwner, check_access},
     healthcheck::wait_until_ready,
     init::{create_node, rejoin_node},

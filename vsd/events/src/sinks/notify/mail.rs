@@ -56,14 +56,13 @@ impl Mailer {
         authorities_pem: &str,
     ) -> Result<Self, Failure> {
         check_is_plain(url)?;
-        let (scheme, rest) = url.split_once("://").unwrap_or_default();
-        let pieces = Pieces::split(rest).map_err(|_| {
+        let pieces = Pieces::split(url).map_err(|_| {
             invalid("use USER@HOST, and pass the password with `--secret-file FILE`")
         })?;
         let options: MailOptions =
             serde_urlencoded::from_str(&pieces.query.replace('+', "%2B")).map_err(invalid)?;
 
-        let (security, default_port) = match (scheme, options.tls) {
+        let (security, default_port) = match (pieces.scheme, options.tls) {
             ("smtps", Some(false)) => return Err(invalid("smtps always uses TLS")),
             ("smtps", _) => (Security::ImplicitTls, 465),
             (_, Some(false)) => (Security::Plain, 25),
