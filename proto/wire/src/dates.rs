@@ -8,14 +8,10 @@ use vs_library::dates::{
 use crate::v1::{self, recorded_date};
 
 impl v1::Video {
-    /// Returns the date of recording. An earlier release sends no source, which is then given as a tag.
+    /// Returns the date of recording.
     #[must_use]
     pub fn local_date(&self) -> Option<LocalDate> {
-        let offset = self.recorded_offset_minutes.try_into().ok();
-        let unsigned = (self.recorded_at_ms > 0).then(|| {
-            RecordedDate::of_unsigned(self.recorded_at_ms, offset, DateSource::Tag).into()
-        });
-        self.recorded.or(unsigned).map(v1::RecordedDate::as_local)
+        self.recorded.map(v1::RecordedDate::as_local)
     }
 }
 

@@ -55,17 +55,12 @@ impl v1::Video {
         })
     }
 
-    /// Returns the video's kind. An earlier release sends none, so the fallback is an episode if there is a series, or else a clip.
     #[must_use]
     pub fn video_kind(&self) -> VideoKind {
-        match self.kind {
-            Some(_) => self.kind().into(),
-            None if self.series.is_empty() => VideoKind::Clip,
-            None => VideoKind::Episode,
-        }
+        self.kind().into()
     }
 
-    /// Returns the parts of the title. An earlier release sends none, so they are then worked out here.
+    /// Returns the parts of the title, and works them out for a video that has none.
     #[must_use]
     pub fn parts(&self) -> TitleParts<'_> {
         if let Some(v1::TitleParts { label, name, cut }) = &self.title_parts {

@@ -215,7 +215,6 @@ async fn add(
     view.security()?.ok_or(Rejection::from(Reason::NotSecured))?;
 
     let Some(asked) = request.grant else {
-        // Released clients match this sentence, to tell that the node is older than they are.
         return Err(Failure::new(ErrorCode::Invalid, "the kind of token is missing"));
     };
     let ResolvedGrant { grant, account, name, mut notices } =

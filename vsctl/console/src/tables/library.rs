@@ -146,7 +146,7 @@ pub(crate) fn videos(data: &ClusterData, theme: Theme) -> Table {
     table
 }
 
-/// Returns an event in words. An earlier release has no sentences.
+/// Returns an event in words.
 pub(crate) fn sentence_of(event: &v1::Line) -> &str {
     if event.sentence.is_empty() { &event.message } else { &event.sentence }
 }
