@@ -1,5 +1,4 @@
-//! What an operator watches: `vsctl doctor`, `top`, `logs` and `events`, `/healthz`, `/metrics`,
-//! the cluster version.
+//! What an operator watches: `vsctl doctor`, `top`, `logs` and `events`, `/healthz` and `/metrics`.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -33,6 +33,7 @@ use vs_tests::{
     secured::{Issued, Library, PASSWORD, Tunnel, log_in, secure, token_of},
     skip,
     storage::{Video, await_healthy},
+    wait::poll_slowly,
     wait::{TIMEOUT, wait_for},
 };
 
@@ -400,8 +401,8 @@ fn a_cluster_of_an_earlier_release_moves_to_tls_and_starts_again() {
 }
 
 #[test]
-fn a_node_of_an_earlier_release_is_opened_to_a_network_and_keeps_its_way_back() {
-    for (build, can_go_back) in [("cf8cab9", false), ("1c6f023", false), ("e94d0a2", true)] {
+fn a_node_of_an_earlier_release_is_opened_to_a_network() {
+    for build in ["cf8cab9", "1c6f023", "e94d0a2"] {
         let (stored, expected) = unpack(build, "one-node");
         let (mut node, tools) = node_on("0.0.0.0", stored.path());
         fs::rename(stored.path().join("n1"), node.data_dir()).expect("the folder is moved");
@@ -409,10 +410,10 @@ fn a_node_of_an_earlier_release_is_opened_to_a_network_and_keeps_its_way_back() 
         assert_requires_tls(tools.endpoint());
         log_in(&tools, &text(&node.data_dir().join("admin.token"))).ok();
         assert_reads_stored(&tools, &expected);
-        assert_eq!(
-            tools.vsctl(&["cluster", "upgrade", "status", "-o", "json"]).ok().json()["can_go_back"],
-            can_go_back
-        );
+        poll_slowly("the version to rise under TLS", || {
+            let status = tools.vsctl(&["cluster", "upgrade", "status", "-o", "json"]).ok().json();
+            (status["can_go_back"] == false).then_some(())
+        });
     }
 }
 

@@ -224,7 +224,6 @@ pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
         let when = match row["shrink_state"].as_str() {
             Some("paused") => "when the paused shrink job is resumed: `vsctl job ls`",
             Some("off") => "with `vsctl settings set originals.derive on`",
-            Some("awaits_upgrade") => "after the upgrade: `vsctl cluster upgrade status`",
             _ => "as stored originals are shrunk: `vsctl job ls`",
         };
         lines.push(format!("pending   about {} will be freed {when}", size("shrinkable_bytes")));

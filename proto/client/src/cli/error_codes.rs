@@ -80,6 +80,6 @@ pub fn remedy(code: ErrorCode) -> &'static str {
         ErrorCode::Timeout => "Check the result, and then retry with a longer `--timeout`.",
         ErrorCode::NoSpace => "`vsctl df` shows what is using the space.",
         ErrorCode::NotConfirmed => "Review what it would do, then add the flag shown in the hint.",
-        ErrorCode::NotSupported => "During an upgrade, see `vsctl cluster upgrade status`.",
+        ErrorCode::NotSupported => "If the cluster is older than the client, upgrade its nodes.",
     }
 }

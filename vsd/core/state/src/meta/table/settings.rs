@@ -163,8 +163,6 @@ settings! {
         "who may register: nobody, people with an invitation, or anyone who can reach the library";
 }
 
-impl SettingName {}
-
 impl fmt::Display for SettingName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.as_str())
