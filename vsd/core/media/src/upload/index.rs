@@ -1,8 +1,9 @@
 //! Stores fragment indexes: of a new upload, and in the background of videos that have none.
 
-use std::{collections::VecDeque, time::Duration};
+use std::{collections::BTreeSet, time::Duration};
 
 use vs_core::{
+    backoff::Backoff,
     error::Failure,
     id::AssetId,
     manifest::{ManifestHead, Track},
@@ -25,8 +26,9 @@ const COMMAND_FRAGMENTS: usize = 8_192;
 const SCAN_ASSETS: u32 = 100;
 const SCAN_PAUSE: Duration = Duration::from_millis(50);
 const IDLE_PAUSE: Duration = Duration::from_secs(3);
-/// When an asset that is unfinished or unreadable is looked at again.
-const RETRY_DELAY: Duration = Duration::from_secs(600);
+/// When an asset that is unfinished or unreadable is looked at again. The first delays are short,
+/// since its nodes may just be starting.
+const RETRY: Backoff = Backoff { first: IDLE_PAUSE, max: Duration::from_secs(600) };
 /// Indexing reads at `repair.rate` divided by this.
 const RATE_DIVISOR: u32 = 4;
 
@@ -54,9 +56,9 @@ pub(crate) fn index_commands(asset: AssetId, tracks: &[FinishedTrack]) -> Vec<Co
 /// next leader repeats at most one.
 pub async fn keep_indexing(node: &impl NodeHost, on_failure: impl Fn(AssetId, &Failure) + Send) {
     let mut after = None;
-    let mut retries = VecDeque::new();
+    let mut retries = BTreeSet::new();
     loop {
-        let mut assets = next_assets(node, after).unwrap_or_else(|error| {
+        let assets = next_assets(node, after).unwrap_or_else(|error| {
             BackgroundWork::Index.report(node, error);
             Vec::new()
         });
@@ -66,11 +68,12 @@ pub async fn keep_indexing(node: &impl NodeHost, on_failure: impl Fn(AssetId, &F
             node.sleep(SCAN_PAUSE).await;
         }
         after = assets.last().copied().or(after);
-        while let Some((_, asset)) = retries.pop_front_if(|(due, _)| *due <= node.now()) {
-            assets.push(asset);
+        let mut due = Vec::from_iter(assets.into_iter().map(|asset| (asset, 0)));
+        while retries.first().is_some_and(|(at, ..)| *at <= node.now()) {
+            due.extend(retries.pop_first().map(|(_, asset, attempts)| (asset, attempts)));
         }
 
-        for asset in assets {
+        for (asset, attempts) in due {
             let is_done = match index_asset(node, asset).await {
                 Ok(is_done) => is_done,
                 Err(Unavailable(failure)) => {
@@ -79,7 +82,7 @@ pub async fn keep_indexing(node: &impl NodeHost, on_failure: impl Fn(AssetId, &F
                 }
             };
             if !is_done {
-                retries.push_back((node.now() + RETRY_DELAY, asset));
+                retries.insert((node.now() + RETRY.nth(attempts), asset, attempts + 1));
             }
         }
     }
