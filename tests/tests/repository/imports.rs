@@ -78,6 +78,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "settings",
             "orders",
             "nodes",
+            "upgrade",
             "service",
         ],
     ),

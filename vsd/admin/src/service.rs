@@ -1,9 +1,12 @@
 //! [`AdminService`], which the files of this crate give its operations.
 
-use std::sync::Arc;
+use std::{
+    collections::BTreeSet,
+    sync::{Arc, Mutex},
+};
 
 use tokio::sync::watch;
-use vs_core::id::NodeId;
+use vs_core::{id::NodeId, sync::lock};
 use vsd_cluster::{
     disks::keeper::DiskKeeper, journal::given_up::keeper::GivenUpKeeper,
     repair::service::RepairService,
@@ -11,8 +14,6 @@ use vsd_cluster::{
 use vsd_library::{Library, videos::unstored_chunks::UnstoredChunks};
 use vsd_meta::Meta;
 use vsd_store::{maintenance::service::MaintenanceService, storage::store::ChunkStore};
-
-use crate::doctor::failed_checks::FailedChecks;
 
 /// Runs the cluster: its status, nodes, layouts, jobs and settings. It is cheap to clone.
 #[derive(Clone, Debug)]
@@ -31,4 +32,19 @@ pub struct AdminService {
     pub repair: RepairService,
     pub library: Library,
     pub unstored_chunks: UnstoredChunks,
+}
+
+/// The names of this node's checks that failed when they last ran. Clones share them.
+#[derive(Clone, Debug, Default)]
+pub struct FailedChecks(Arc<Mutex<BTreeSet<&'static str>>>);
+
+impl FailedChecks {
+    #[must_use]
+    pub fn names(&self) -> Vec<String> {
+        lock(&self.0).iter().map(|name| (*name).to_owned()).collect()
+    }
+
+    pub(crate) fn replace(&self, names: BTreeSet<&'static str>) {
+        *lock(&self.0) = names;
+    }
 }

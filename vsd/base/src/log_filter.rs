@@ -32,7 +32,7 @@ const SUBJECTS: &[(&str, &str)] = &[
     ("vsd::meta", "vsd_meta::service"),
     ("vsd::operations::events", "vsd_admin::status::events"),
     ("vsd::operations::service", "vsd_admin::operations"),
-    ("vsd::operations::upgrade", "vsd_admin::nodes::upgrade"),
+    ("vsd::operations::upgrade", "vsd_admin::upgrade"),
     ("vsd::raft", "vsd_meta::raft"),
     ("vsd::repair", "vsd_cluster::repair"),
     ("vsd::rpc", "vsd_base::rpc"),

@@ -8,7 +8,7 @@ use std::{
 use vs_client::{cli::file_system::FailureDomains, connect::traffic};
 use vs_core::unit::millis;
 use vs_wire::v1;
-use vsd_admin::doctor::failed_checks::FailedChecks;
+use vsd_admin::service::FailedChecks;
 use vsd_base::config::Config;
 use vsd_cluster::{disks::keeper::DiskKeeper, journal::given_up::keeper::GivenUpKeeper};
 use vsd_core_media::encode::transcript::Transcriber;

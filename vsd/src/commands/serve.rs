@@ -16,9 +16,7 @@ use vs_client::{
 use vs_core::error::{ErrorCode, Exit, Failure};
 use vsd_access::{logins::Logins, switch};
 use vsd_admin::{
-    doctor::failed_checks::{self, FailedChecks},
-    node::Node,
-    upgrade::timer::UpgradeTimer,
+    doctor::failed_checks, node::Node, service::FailedChecks, upgrade::timer::UpgradeTimer,
 };
 use vsd_base::{
     config::{Config, RememberedAddresses, node_spec},

@@ -2,17 +2,12 @@
 //!
 //! The heartbeat has only their names. Their details name files, which not everybody who may list the nodes should learn of.
 
-use std::{
-    collections::BTreeSet,
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use std::{sync::Arc, time::Duration};
 
 use tokio::{
     task::spawn_blocking,
     time::{sleep, timeout},
 };
-use vs_core::sync::lock;
 use vsd_base::{boxed, call::Call, config::Config};
 
 use super::{check::Check, disk_checks, node_checks};
@@ -23,23 +18,6 @@ const DISK_TIMEOUT: Duration = Duration::from_secs(15);
 /// A node has enough to do when it starts.
 const FIRST_DELAY: Duration = Duration::from_secs(60);
 const INTERVAL: Duration = Duration::from_hours(1);
-
-/// The names of this node's checks that failed when they last ran. Clones share them.
-#[derive(Clone, Debug, Default)]
-pub struct FailedChecks(Arc<Mutex<BTreeSet<&'static str>>>);
-
-impl FailedChecks {
-    #[must_use]
-    pub fn names(&self) -> Vec<String> {
-        lock(&self.0).iter().map(|name| (*name).to_owned()).collect()
-    }
-
-    fn record(&self, checks: &[Check]) {
-        // The findings of the disks already say what that check does, and at once.
-        let failed = checks.iter().filter(|it| it.has_failed() && it.name != node_checks::DIRS);
-        *lock(&self.0) = failed.map(|check| check.name).collect();
-    }
-}
 
 /// Runs the checks of this node that wake no disk, and records which have failed. With `fix` it corrects what it safely can.
 pub(crate) async fn run(config: &Arc<Config>, node: &Node, call: &Call, fix: bool) -> Vec<Check> {
@@ -57,7 +35,9 @@ pub(crate) async fn run(config: &Arc<Config>, node: &Node, call: &Call, fix: boo
     };
     checks.extend(node_checks::run(config, node, call, fix).await);
 
-    node.admin.failed_checks.record(&checks);
+    // The findings of the disks already say what that check does, and at once.
+    let failed = checks.iter().filter(|it| it.has_failed() && it.name != node_checks::DIRS);
+    node.admin.failed_checks.replace(failed.map(|check| check.name).collect());
     checks
 }
 

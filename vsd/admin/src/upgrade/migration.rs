@@ -10,7 +10,10 @@ use vsd_base::boxed;
 use vsd_core_state::meta::{Command, UpgradeStep};
 use vsd_meta::Meta;
 
-use super::{down_nodes, names, snapshot};
+use super::{
+    members::{down_nodes, names},
+    snapshot,
+};
 
 /// Takes the next step of the migration if this node leads. The error says what the migration waits for.
 #[boxed]

@@ -1,22 +1,6 @@
 //! Brings the cluster to this build's command version (`man/guide/operate/upgrade.md`).
 
+mod members;
 pub mod migration;
 mod snapshot;
 pub mod timer;
-
-use std::collections::BTreeSet;
-
-use vs_core::{error::Failure, id::NodeId, state::NodeState};
-use vsd_meta::Meta;
-
-/// The members that are down, as far as this node has heard from the leader.
-fn down_nodes(meta: &Meta) -> Result<BTreeSet<NodeId>, Failure> {
-    let nodes = meta.node_infos(&meta.local().view())?;
-    let down = nodes.iter().filter(|node| node.status() == NodeState::Down);
-    Ok(down.map(|node| NodeId(node.id)).collect())
-}
-
-/// Lists nodes for a message, as in `n2, n3`.
-fn names(nodes: &BTreeSet<NodeId>) -> String {
-    Vec::from_iter(nodes.iter().map(NodeId::to_string)).join(", ")
-}

@@ -26,7 +26,10 @@ use vsd_base::{boxed, call::Call, config::Config, files::write_atomically, syste
 use vsd_core_state::meta::{Command, UpgradeStep};
 use vsd_meta::Meta;
 
-use super::{down_nodes, names, snapshot};
+use super::{
+    members::{down_nodes, names},
+    snapshot,
+};
 
 const FILE: &str = "upgrade.ms";
 const TICK_MS: u64 = 1_000;
