@@ -88,10 +88,8 @@ fn a_rendition_of_a_coded_video_is_made_while_a_node_is_down() {
     // Once it is coded like the other tracks, it survives the loss of another node.
     cluster.restart(2);
     poll_slowly("the rendition to be coded", || {
-        let jobs = tools.items(&["job", "ls", "--all"]);
-        jobs.iter().any(|job| job["kind"] == "migrate" && job["state"] == "done").then_some(())
+        (stored_ratio(tools, &video) < while_replicated).then_some(())
     });
-    assert!(stored_ratio(tools, &video) < while_replicated);
     cluster.kill(1);
     tools.await_available();
     assert_eq!(vs_tests::sha256(&tools.download_track(&video.id, "360p")), rendition);

@@ -2,6 +2,7 @@
 //! one state.
 
 mod admin;
+mod library;
 pub(crate) mod maintenance;
 
 use std::{
@@ -24,7 +25,8 @@ use vs_core::{
 use vs_wire::{
     CallId, failure_to_wire, status_from_failure,
     v1::{
-        self, SessionState, VideoStatus, admin_server, cluster_server, meta_server, upload_server,
+        self, SessionState, VideoStatus, admin_server, cluster_server, library_server, meta_server,
+        upload_server,
     },
 };
 
@@ -160,6 +162,7 @@ impl FakeDaemon {
         let fake = Self { state, addr, home };
         let server = tonic::transport::Server::builder()
             .add_service(meta_server::MetaServer::new(fake.clone()))
+            .add_service(library_server::LibraryServer::new(fake.clone()))
             .add_service(upload_server::UploadServer::new(fake.clone()))
             .add_service(admin_server::AdminServer::new(fake.clone()))
             .add_service(cluster_server::ClusterServer::new(fake.clone()))
@@ -355,13 +358,16 @@ impl meta_server::Meta for FakeDaemon {
             [] => video.status() != VideoStatus::Trashed,
             statuses => statuses.contains(&video.status),
         };
-        let all: Vec<_> = state.videos.iter().filter(status_matches).cloned().collect();
+        let mut all: Vec<_> = state.videos.iter().filter(status_matches).cloned().collect();
+        if request.newest_first {
+            all.reverse();
+        }
 
         let next = from + 2;
         let next_page_token = if next < all.len() { next.to_string() } else { String::new() };
         let items = all.into_iter().skip(from).take(2).collect();
         Ok(Response::new(v1::ListVideosResponse {
-            newest_first: false,
+            newest_first: request.newest_first,
             items,
             next_page_token,
             age_ms,

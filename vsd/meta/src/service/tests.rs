@@ -92,37 +92,22 @@ fn applied(meta: &Meta) -> u64 {
 }
 
 #[tokio::test]
-async fn commands_share_entries_only_after_the_upgrade_and_get_their_own_responses() {
-    for version in ["0.1.0".to_owned(), NodeSpec::own_version()] {
-        let dir = tempfile::tempdir().expect("a scratch folder");
-        let meta = open(dir.path()).await;
-        let node = meta.local().view().node(meta.node()).expect("readable").expect("registered");
-        propose_accepted(
-            &meta,
-            Command::NodeUpdate {
-                node: node.id,
-                spec: NodeSpec { version, ..node.spec },
-                dirs: vec![],
-            },
-        )
-        .await;
-        let is_upgraded = meta.propose(Command::Upgrade { version: 6 }).await.expect("answered")
-            == Response::Done;
+async fn commands_share_entries_and_get_their_own_responses() {
+    let dir = tempfile::tempdir().expect("a scratch folder");
+    let meta = open(dir.path()).await;
 
-        let before = applied(&meta);
-        let responses =
-            futures::future::join_all((0..200).map(|n| propose_accepted(&meta, upload_begin(n))))
-                .await;
-        for (n, response) in (0..).zip(responses) {
-            assert!(
-                matches!(response, Response::Opened { upload, .. } if upload == upload_id(n)),
-                "{n}: {response:?}"
-            );
-        }
-        assert_eq!(applied(&meta) - before < 200, is_upgraded);
-
-        close(meta).await;
+    let before = applied(&meta);
+    let responses =
+        futures::future::join_all((0..200).map(|n| propose_accepted(&meta, upload_begin(n)))).await;
+    for (n, response) in (0..).zip(responses) {
+        assert!(
+            matches!(response, Response::Opened { upload, .. } if upload == upload_id(n)),
+            "{n}: {response:?}"
+        );
     }
+    assert!(applied(&meta) - before < 200);
+
+    close(meta).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -50,7 +50,7 @@ async fn after_a_failed_sync(root: &Path) {
         addr: "a:1".to_owned(),
         zone: "default".to_owned(),
         roles: Role::REGISTERED.into(),
-        version: String::new(),
+        version: NodeSpec::own_version(),
     };
     let path = held.path.to_string_lossy().into_owned();
     let dir = DirSpec { key: held.identity.key, path, fault: None, fault_cleared: false };

@@ -534,7 +534,8 @@ proptest! {
 
     #[test]
     fn invariants_hold_and_replay_is_deterministic(acts in vec(act(), 1..60)) {
-        run_and_replay(&mut TestMeta::new(), MemKvStore::default(), vec![bootstrap()], &acts);
+        let log = vec![bootstrap(), Command::Upgrade { version: vs_core::version::COMMAND_VERSION }];
+run_and_replay(&mut TestMeta::new(), MemKvStore::default(), log, &acts);
     }
 
     #[test]

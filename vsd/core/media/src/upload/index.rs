@@ -56,7 +56,7 @@ pub(crate) fn index_commands(asset: AssetId, tracks: &[FinishedTrack]) -> Vec<Co
 /// next leader repeats at most one.
 pub async fn keep_indexing(node: &impl NodeHost, on_failure: impl Fn(AssetId, &Failure) + Send) {
     let mut after = None;
-    let mut retries = BTreeSet::new();
+    let mut retries = BTreeSet::<(Duration, AssetId, u32)>::new();
     loop {
         let assets = next_assets(node, after).unwrap_or_else(|error| {
             BackgroundWork::Index.report(node, error);

@@ -59,7 +59,7 @@ impl Member {
             addr: addr.clone(),
             zone: "default".to_owned(),
             roles: vec!["metadata".to_owned(), "storage".to_owned()],
-            version: "0.1.0".to_owned(),
+            version: NodeSpec::own_version(),
             ..JoinRequest::default()
         };
 

@@ -191,7 +191,7 @@ fn spec() -> NodeSpec {
         addr: "127.0.0.1:7499".to_owned(),
         zone: "default".to_owned(),
         roles: Role::REGISTERED.into(),
-        version: "0.1.0".to_owned(),
+        version: NodeSpec::own_version(),
     }
 }
 

@@ -5,7 +5,13 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
     state::NodeState,
 };
-use vsd_core_state::{meta::UploadBegin, testing::begin};
+use vsd_core_state::{
+    meta::{
+        UploadBegin,
+        table::{JobKind, JobRecord},
+    },
+    testing::begin,
+};
 
 use super::*;
 use crate::{
@@ -78,6 +84,10 @@ fn a_scan_of_several_pages_pauses_between_them_and_misses_no_asset() {
     assert_eq!([first, last].map(|video| cluster.asset(video).scheme), [Scheme::Replicate(2); 2]);
 }
 
+fn migration_jobs(cluster: &TestCluster) -> Vec<JobRecord> {
+    cluster.jobs().into_iter().filter(|job| job.kind == JobKind::Migrate).collect()
+}
+
 fn commits(command: &Command) -> bool {
     matches!(command, Command::VersionCommit { .. })
 }
@@ -110,7 +120,7 @@ fn new_leader_continues_the_same_migration_job_first() {
         );
         assert_eq!(videos.map(|video| cluster.asset(video).scheme), [Scheme::Replicate(2); 2]);
 
-        let jobs = cluster.jobs();
+        let jobs = migration_jobs(&cluster);
         assert_eq!(
             jobs.iter().map(|job| job.asset).collect::<Vec<_>>(),
             [1, 0].map(|video| Some(videos[video]))
@@ -131,7 +141,7 @@ fn migration_refused_after_failover_fails_its_job() {
     cluster.set_layout(&[1, 2, 3, 4]);
     cluster.set_condition(5, NodeState::Down);
     lead(&cluster, 60);
-    let jobs = cluster.jobs();
+    let jobs = migration_jobs(&cluster);
     assert_eq!((jobs.len(), jobs[0].state), (1, JobState::Failed));
     assert!(
         jobs[0].description.contains("n5 is missing and was not removed"),
