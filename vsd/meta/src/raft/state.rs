@@ -198,6 +198,11 @@ impl StateStore {
         Some(self.0.snapshots.current().ok()??.1)
     }
 
+    /// Whether the disk can take another snapshot. Raft waits until it can.
+    pub(crate) fn has_room_for_snapshot(&self) -> bool {
+        self.has_room(self.generation().snapshot_bytes_needed())
+    }
+
     /// Bytes of the current snapshot; 0 when there is none.
     pub(crate) fn snapshot_bytes(&self) -> u64 {
         self.snapshot_file().and_then(|file| file.metadata().ok()).map_or(0, |meta| meta.len())

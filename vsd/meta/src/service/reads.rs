@@ -14,6 +14,11 @@ impl Meta {
     /// Takes a snapshot of the state as it is now, and opens its file.
     #[boxed]
     pub async fn snapshot_file(&self) -> Result<File, Failure> {
+        if !self.inner.state.has_room_for_snapshot() {
+            let what = "the disk of the metadata has no room for a snapshot";
+            return Err(Failure::new(ErrorCode::NoSpace, what).hint("free some space there"));
+        }
+
         self.inner.snapshot().await?;
         let file = self.inner.state.snapshot_file();
         file.ok_or_else(|| {
