@@ -265,7 +265,8 @@ impl<S: NodeHost> Repairer<S> {
     }
 }
 
-/// Counts as done whatever is not left, and ends the job if nothing is.
+/// Counts as done whatever is not left, and ends the job if nothing is. A paused job stays, since it
+/// also holds back the assets that become candidates later.
 fn count_progress(job: &mut JobRecord, left: &[Candidate]) {
     let bytes_left = left.iter().map(|candidate| candidate.bytes).sum();
     job.bytes_total = job.bytes_total.max(bytes_left);
@@ -275,7 +276,23 @@ fn count_progress(job: &mut JobRecord, left: &[Candidate]) {
     job.chunks_total = job.chunks_total.max(chunks_left);
     job.chunks_done = job.chunks_total - chunks_left;
 
-    if left.is_empty() {
+    if left.is_empty() && job.state != JobState::Paused {
         job.state = JobState::Done;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_job_that_is_not_paused_ends_for_want_of_candidates() {
+        for (before, after) in
+            [(JobState::Running, JobState::Done), (JobState::Paused, JobState::Paused)]
+        {
+            let mut job = JobRecord { state: before, ..new_job(JobKind::Shrink) };
+            count_progress(&mut job, &[]);
+            assert_eq!(job.state, after);
+        }
     }
 }
