@@ -512,7 +512,10 @@ impl upload_server::Upload for FakeDaemon {
                     "the cluster has no room for it",
                 ))
             })?;
-            return Ok(Response::new(v1::BeginResponse { session: Some(session) }));
+            return Ok(Response::new(v1::BeginResponse {
+                session: Some(session),
+                knows_in_advance: true,
+            }));
         }
 
         let (node, node_addr) = state.spool_node.clone().unwrap_or_default();
@@ -533,7 +536,10 @@ impl upload_server::Upload for FakeDaemon {
 
         let spool = state.spools.entry(request.upload.clone()).or_insert_with(fresh);
         spool.session.durable_offset = spool.bytes.len() as u64;
-        Ok(Response::new(v1::BeginResponse { session: Some(spool.session.clone()) }))
+        Ok(Response::new(v1::BeginResponse {
+            session: Some(spool.session.clone()),
+            knows_in_advance: true,
+        }))
     }
 
     async fn append(

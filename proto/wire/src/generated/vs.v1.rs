@@ -283,6 +283,9 @@ pub struct Chapter {
 pub struct BeginResponse {
     #[prost(message, optional, tag = "1")]
     pub session: ::core::option::Option<Session>,
+    /// Always true: every node follows `in_advance`.
+    #[prost(bool, tag = "2")]
+    pub knows_in_advance: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AppendRequest {

@@ -28,7 +28,12 @@ impl Upload for Uploader {
         let (call, request) = split(request)?;
         let session = self.begin_upload(&call, request).await;
 
-        reply(session.map(|session| v1::BeginResponse { session: Some(session) }))
+        reply(
+            session.map(|session| v1::BeginResponse {
+                session: Some(session),
+                knows_in_advance: true,
+            }),
+        )
     }
 
     async fn append(

@@ -200,7 +200,10 @@ impl Command {
             Step::Begin { upload, .. } => {
                 run.node = 1;
                 let session = cluster.call(1, |cluster| cluster.begin(upload, file));
-                Event::Begun(session.map(|session| v1::BeginResponse { session: Some(session) }))
+                Event::Begun(session.map(|session| v1::BeginResponse {
+                    session: Some(session),
+                    knows_in_advance: true,
+                }))
             }
             Step::HashFile => Event::Hashed(Ok(None)),
             Step::FetchVideo { .. } => {
