@@ -65,6 +65,9 @@ pub(super) fn local_node_info(
             requests: gate.upgrade().map_or(0, |gate| gate.client_requests()),
         };
         let disk_findings = store.findings();
+        let (faults, warnings) = disk_findings.iter().partition(|finding| finding.is_fault());
+        let sentences =
+            |findings: Vec<&v1::DiskFinding>| findings.iter().map(|it| it.what.clone()).collect();
         let report = v1::NodeReport {
             activity: Some(activity),
             disks: Some(disks),
@@ -74,8 +77,8 @@ pub(super) fn local_node_info(
                 .iter()
                 .map(|dir| dir.path.display().to_string())
                 .collect(),
-            storage_faults: sentences(&disk_findings, true),
-            storage_warnings: sentences(&disk_findings, false),
+            storage_faults: sentences(faults),
+            storage_warnings: sentences(warnings),
             disk_findings,
             failed_checks: failed_checks.names(),
             encrypts,
@@ -103,10 +106,4 @@ pub(super) fn local_node_info(
             ..v1::NodeInfo::default()
         }
     })
-}
-
-/// The sentences of the findings that are faults, or of the others.
-fn sentences(findings: &[v1::DiskFinding], are_faults: bool) -> Vec<String> {
-    let meant = findings.iter().filter(|finding| finding.is_fault() == are_faults);
-    meant.map(|finding| finding.what.clone()).collect()
 }

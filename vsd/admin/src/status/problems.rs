@@ -313,7 +313,12 @@ pub(crate) fn of_disks(node: &v1::NodeInfo, dirs: &[DirRecord]) -> Vec<Problem> 
 
     // Nodes of command version 25 neither send findings nor pass them on, and an upgrade must not hide a dead disk.
     if report.disk_findings.is_empty() {
-        problems.extend(report.storage_faults.iter().map(|what| fault("", what)));
+        let warning = |what: &String| {
+            Problem::warning(Subject::Disks, format!("{id}: {what}"), "see `vsctl disk ls`")
+                .about(format!("{id} {what}"))
+        };
+        problems.extend(report.storage_faults.iter().map(|what| fault(what, what)));
+        problems.extend(report.storage_warnings.iter().map(warning));
     }
     problems
 }
