@@ -202,6 +202,11 @@ fn doctor_finds_what_is_wrong_and_fixes_what_it_may() {
     }
     assert_eq!(fs::metadata(&key).expect("the key exists").permissions().mode() & 0o007, 0);
     assert!(!vsctl(&tools, "status").ok().out().contains("paused"));
+    poll_slowly("the failed check to be a problem", || {
+        let said = vsctl(&tools, "status").ok().out();
+        (said.contains("n1 has failed the check ffmpeg") && !said.contains("secret-files"))
+            .then_some(())
+    });
 }
 
 #[test]

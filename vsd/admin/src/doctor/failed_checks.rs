@@ -8,6 +8,7 @@ use tokio::{
     task::spawn_blocking,
     time::{sleep, timeout},
 };
+use vs_core::backoff::Backoff;
 use vsd_base::{boxed, call::Call, config::Config};
 
 use super::{check::Check, disk_checks, node_checks};
@@ -18,6 +19,8 @@ const DISK_TIMEOUT: Duration = Duration::from_secs(15);
 /// A node has enough to do when it starts.
 const FIRST_DELAY: Duration = Duration::from_secs(60);
 const INTERVAL: Duration = Duration::from_hours(1);
+/// The delays while a check fails. It may have failed only because the network was not up yet.
+const RETRY: Backoff = Backoff { first: FIRST_DELAY, max: INTERVAL };
 
 /// Runs the checks of this node that wake no disk, and records which have failed. With `fix` it corrects what it safely can.
 pub(crate) async fn run(config: &Arc<Config>, node: &Node, call: &Call, fix: bool) -> Vec<Check> {
@@ -44,9 +47,13 @@ pub(crate) async fn run(config: &Arc<Config>, node: &Node, call: &Call, fix: boo
 /// Runs for ever.
 #[boxed]
 pub async fn keep_checking(config: Arc<Config>, node: Node) {
-    sleep(FIRST_DELAY).await;
+    let mut delay = FIRST_DELAY;
+    let mut failed_runs = 0;
     loop {
+        sleep(delay).await;
         run(&config, &node, &Call::default(), false).await;
-        sleep(INTERVAL).await;
+        let has_failed = !node.admin.failed_checks.names().is_empty();
+        delay = if has_failed { RETRY.nth(failed_runs) } else { INTERVAL };
+        failed_runs = if has_failed { failed_runs + 1 } else { 0 };
     }
 }

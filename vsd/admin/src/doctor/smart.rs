@@ -76,14 +76,17 @@ impl Verdict {
 pub(super) fn smart(dirs: &[&PathBuf]) -> Check {
     let disks = BTreeSet::from_iter(dirs.iter().flat_map(|dir| disks_of(dir)));
 
-    let mut lines = Vec::new();
-    let mut verdicts = Vec::new();
-    for device in disks.iter().map(|disk| Path::new("/dev").join(disk)) {
-        if let Some(verdict) = Verdict::of_device(&device) {
-            lines.push(format!("{} {}", device.display(), verdict.words()));
-            verdicts.push(verdict);
-        }
-    }
+    // All at once, since slow answers would add up to the time in which a disk counts as dead.
+    let devices = Vec::from_iter(disks.iter().map(|disk| Path::new("/dev").join(disk)));
+    let (lines, verdicts): (Vec<_>, Vec<_>) = std::thread::scope(|scope| {
+        let asked = Vec::from_iter(devices.iter().map(|device| {
+            scope.spawn(move || {
+                let verdict = Verdict::of_device(device)?;
+                Some((format!("{} {}", device.display(), verdict.words()), verdict))
+            })
+        }));
+        asked.into_iter().filter_map(|thread| thread.join().ok()?).unzip()
+    });
 
     let is_complete = !disks.is_empty() && verdicts.len() == disks.len();
     let has_bad_logs =
