@@ -1,7 +1,7 @@
 //! The keys of a record that the node writes and reads, and that this build need not know.
 //!
 //! A node sends a new field as JSON. The backup stores its keys beside the known ones, and a restore hands them back.
-//! The known keys stay typed, since the nodes of earlier releases send no JSON, and `extract` has no node to ask.
+//! The known keys stay typed, since `extract` has no node to ask.
 
 use std::ops::{Deref, DerefMut};
 
@@ -14,7 +14,7 @@ use vs_wire::v1;
 pub struct NodeKeys(Map<String, Value>);
 
 impl NodeKeys {
-    /// Parses a JSON object. An earlier release sends an empty text.
+    /// Parses a JSON object. An empty text has no keys.
     pub fn from_wire(json: &str) -> Self {
         serde_json::from_str(json).unwrap_or_default()
     }

@@ -77,7 +77,7 @@ impl VideoPatch {
             clear.iter().for_each(|field| field.clear(&mut kept));
             Box::new(changes.or(*kept.about.unwrap_or_default()))
         });
-        // Earlier nodes, and the backups of earlier clients, keep only the unsigned form.
+        // A date is stored in the unsigned form wherever that can express it.
         let recorded_ms = recorded.and_then(RecordedDate::as_unsigned);
         VideoFacts {
             kind,

@@ -241,9 +241,10 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_node_of_an_earlier_release_answers_only_for_itself() {
-        let answers = answers_to("HTTP/1.1 201 Created\r\ncontent-length: 0\r\n\r\n").await;
-        assert_eq!(answers, [line(2, ChainStatus::Durable)]);
+    async fn a_refusal_is_an_answer_only_for_the_first_node() {
+        let answers =
+            answers_to("HTTP/1.1 507 Insufficient Storage\r\ncontent-length: 0\r\n\r\n").await;
+        assert_eq!(answers, [line(2, ChainStatus::Full)]);
     }
 
     #[tokio::test]

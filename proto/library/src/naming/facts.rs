@@ -80,7 +80,6 @@ pub struct VideoFacts {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recorded_ms: Option<u64>,
 
-    // These need command version 19.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kind: Option<VideoKind>,
     /// Empty for a video that only looks like an edition.
@@ -101,7 +100,6 @@ pub struct VideoFacts {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub chapters: Vec<Chapter>,
 
-    // These need command version 20.
     /// The wall time at which the video was last trimmed or got another file. It tells a restore which
     /// content a backup has.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -114,8 +112,7 @@ pub struct VideoFacts {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub marks: Option<Vec<Mark>>,
 
-    // These need command version 24.
-    /// A date that was set, and that `recorded_ms` cannot express. That wins, since earlier clients set only it.
+    /// A date that was set, and that `recorded_ms` cannot express. That wins if both are set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub date: Option<RecordedDate>,
     /// The date in a file beside the video.

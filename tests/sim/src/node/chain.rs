@@ -17,9 +17,6 @@ use crate::{
     net::Endpoint,
 };
 
-/// The nodes with a multiple of this id ignore chains, as those of an earlier release do.
-const OLDER_NODE_EVERY: u64 = 5;
-
 impl Node {
     pub(super) fn send_chain(
         &self,
@@ -37,11 +34,7 @@ impl Node {
         let answers = AnswerPath { reader: self.machine.at, sender: sender.clone() };
         let request = Request::Chain { to, next: chain, sent, answers };
         let calling = async move {
-            if let Ok(Reply::Put(stored)) =
-                self.world.call(self.end(), machine, request, within).await
-            {
-                drop(sender.unbounded_send((to, stored.map_err(|why| put_error(to, why)))));
-            }
+            drop(self.world.call(self.end(), machine, request, within).await);
             sender.close_channel();
         };
         stream::select(lines, calling.into_stream().filter_map(|()| ready(None))).boxed()
@@ -53,10 +46,6 @@ impl Node {
         sent: SentChunk,
         path: AnswerPath,
     ) -> Reply {
-        if self.id.0.is_multiple_of(OLDER_NODE_EVERY) {
-            return Reply::Put(self.store_sent(sent).await);
-        }
-
         let downstream = self.send_chain(next.clone(), sent.clone(), PUT_TIMEOUT);
         let stored = self.store_sent(sent).map_err(|why| put_error(self.id, why));
         let mut answers = relay_answers(self.id, stored, next, downstream);

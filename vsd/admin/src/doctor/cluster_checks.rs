@@ -310,7 +310,7 @@ fn production(health: &Health) -> [Check; 6] {
             .check(Subject::ClusterVersion, format!("{} of {COMMAND_VERSION}", health.version))
             .warn_if(
                 health.version < COMMAND_VERSION,
-                "new features are disabled until the upgrade is finished; see `vsctl cluster upgrade status`",
+                "the upgrade is not finished; see `vsctl cluster upgrade status`",
             ),
         health
             .check(

@@ -211,8 +211,7 @@ impl AdminService {
         }))
     }
 
-    /// Checks a chunk that this node does not store by rebuilding it, if it is derived. Clients of
-    /// earlier releases name such chunks when they verify a video.
+    /// Checks a chunk that this node does not store by rebuilding it, if it is derived.
     async fn verify_unstored(&self, key: ChunkKey, mut info: v1::ChunkInfo) -> v1::ChunkInfo {
         info.set_state(ChunkState::Missing);
         match self.unstored_chunks.verify(key.asset, key.hash).await {

@@ -114,7 +114,7 @@ fn requests_for_move(asset: &AssetRecord, to: Option<TierId>) -> (u64, u64) {
 
 pub(crate) fn format_redundancy(redundancy: Redundancy) -> String {
     match redundancy {
-        // Earlier clients copy this text into backups, so a tier has a field of its own.
+        // Backups store this text, and a tier in a field of its own.
         Redundancy::Auto | Redundancy::Tier(_) => "auto".to_owned(),
         Redundancy::Replicate(copies) => format!("replicate:{copies}"),
         Redundancy::Erasure => "erasure".to_owned(),

@@ -273,10 +273,12 @@ pub(super) fn counts(view: &View<'_>) -> Result<Counts, TableError> {
     let mut counts = Counts { videos: 0, assets: 0, nodes: 0 };
 
     for video in view.records::<Videos>(None) {
-        counts.videos += video.map(|_| 1)?;
+        video?;
+        counts.videos += 1;
     }
     for asset in view.assets_in_use() {
-        counts.assets += asset.map(|_| 1)?;
+        asset?;
+        counts.assets += 1;
     }
 
     let nodes = view.all_nodes()?;

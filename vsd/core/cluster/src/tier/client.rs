@@ -25,7 +25,7 @@ use vsd_core_state::meta::{
 use super::marker::{self, Marker};
 use crate::cluster::io::{MetaState, NodeHost, OpenTier};
 
-/// Clients of earlier releases wait 5 s for a chunk.
+/// How long a request is retried while a player waits for it.
 pub const SHORT_RETRY_TIMEOUT: Duration = Duration::from_secs(4);
 const DELETES_AT_ONCE: usize = 8;
 const MAPPED_BYTES_MIN: usize = 128 << 10;
