@@ -1,6 +1,7 @@
 //! The state of the whole cluster as this node sees it, for `/healthz`, `/metrics` and `vsctl
 //! doctor`.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX, state::NodeState};
@@ -92,12 +93,8 @@ impl Health {
 
     /// What should page an operator: a check for each subject of which a problem is a failure.
     pub fn failures(&self) -> Vec<v1::Check> {
-        let mut subjects = Vec::new();
-        for problem in self.problems.iter().filter(|it| it.severity == Severity::Failure) {
-            if !subjects.contains(&problem.subject) {
-                subjects.push(problem.subject);
-            }
-        }
+        let failures = self.problems.iter().filter(|it| it.severity == Severity::Failure);
+        let subjects = BTreeSet::from_iter(failures.map(|problem| problem.subject));
         subjects.into_iter().map(|subject| self.check(subject, "").into_wire()).collect()
     }
 

@@ -39,8 +39,8 @@ pub(crate) const STORAGE_FAULT_REMEDY: &str = "mount or replace the disk, or rem
 /// heartbeat, and so hide that the machine has died.
 const CHOSEN_RISKS: [&str; 2] = ["exposure", "memory-file-system"];
 
-/// The check of `vsctl doctor` that a problem belongs to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// The check of `vsctl doctor` that a problem belongs to. `/healthz` lists them in this order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Subject {
     Quorum,
     Nodes,
