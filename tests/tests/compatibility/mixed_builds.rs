@@ -173,7 +173,8 @@ fn the_previous_release_comes_back_with_the_snapshot_from_before_the_upgrade() {
     std::fs::rename(aside.join("chunks"), node.data_dir().join("chunks")).expect("it is moved");
     let snapshot = aside.join(format!("before-upgrade-{OLD}.snapshot"));
     let snapshot = snapshot.to_str().expect("the path is UTF-8");
-    node.vsd(&["snapshot", "load", snapshot, "--accept-loss"]).ok();
+    let load = ["snapshot", "load", snapshot, "--accept-loss", "--data-dir"];
+    program::run(program::bare(previous("vsd")).args(load).arg(node.data_dir())).ok();
 
     cluster.restart(0);
     await_versions(cluster.tools(0), OLD, &[OLD]);
