@@ -7,6 +7,7 @@ use std::{
 
 use axum::http::Uri;
 use nix::{ifaddrs::getifaddrs, net::if_::InterfaceFlags};
+use vs_client::cli::flags::is_loopback;
 use vs_core::token::Secret;
 
 use crate::{
@@ -180,12 +181,6 @@ impl WebAddress {
             listening.to_string()
         }
     }
-}
-
-/// Whether a host of a URL can only be the machine that looks it up.
-pub fn is_loopback(host: &str) -> bool {
-    let ip = host.trim_matches(['[', ']']).parse::<IpAddr>();
-    host == "localhost" || ip.is_ok_and(|ip| ip.is_loopback() || ip.is_unspecified())
 }
 
 /// Whether a host of a URL is known only in a private network.

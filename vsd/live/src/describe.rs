@@ -1,9 +1,10 @@
 //! A stream as callers see it.
 
 use hyper::Uri;
+use vs_client::cli::flags::is_loopback;
 use vs_core::{error::Failure, sync::lock};
 use vs_wire::v1;
-use vsd_base::{call::Call, web_address::is_loopback};
+use vsd_base::call::Call;
 use vsd_core_state::{
     access::caller::Caller,
     meta::{

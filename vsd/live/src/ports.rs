@@ -14,11 +14,11 @@ use tokio::{
     time::timeout,
 };
 use tokio_util::task::AbortOnDropHandle;
+use vs_client::cli::flags::is_loopback;
 use vs_core::{
     error::{ErrorCode, Failure},
     sync::lock,
 };
-use vsd_base::web_address::is_loopback;
 
 use crate::{hub::Hub, rtmp, webrtc::port::UdpPort};
 

@@ -4,7 +4,7 @@
 //! [`with_env_vars`], parses with [`parse`](super::parse), resolves settings with
 //! [`CommonArgs::resolve`] and ends with [`report_error`](super::report_error).
 
-use std::{path::PathBuf, sync::LazyLock, time::Duration};
+use std::{net::IpAddr, path::PathBuf, sync::LazyLock, time::Duration};
 
 use clap::{Args, Command};
 use vs_core::{
@@ -89,6 +89,13 @@ pub fn endpoints(text: &str) -> Result<Endpoints, String> {
         Some(bad) => Err(not_host_port(bad)),
         None => Ok(Endpoints(list)),
     }
+}
+
+/// Whether a host can only be the machine that looks it up.
+#[must_use]
+pub fn is_loopback(host: &str) -> bool {
+    let ip = host.trim_matches(['[', ']']).parse::<IpAddr>();
+    host == "localhost" || ip.is_ok_and(|ip| ip.is_loopback() || ip.is_unspecified())
 }
 
 /// Parses a flag's value as `HOST:PORT`.

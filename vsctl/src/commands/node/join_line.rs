@@ -2,6 +2,7 @@
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
+use vs_client::cli::flags::is_loopback;
 use vs_client::cli::marker::NodeMarker;
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -130,10 +131,6 @@ fn member_to_ask(nodes: &[v1::NodeInfo]) -> Option<&v1::NodeInfo> {
 fn split(addr: &str) -> (&str, u16) {
     let (host, port) = addr.rsplit_once(':').unwrap_or((addr, ""));
     (host.trim_matches(['[', ']']), port.parse().unwrap_or(DEFAULT_PORT))
-}
-
-fn is_loopback(host: &str) -> bool {
-    host == "localhost" || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
 }
 
 /// Returns the address to listen on. An advertised one may belong to a router, so it cannot be bound.

@@ -3,9 +3,10 @@
 
 use std::{cmp::Reverse, collections::HashMap, fmt, time::Duration};
 
+use vs_client::cli::flags::is_loopback;
 use vs_core::{text::counted, unit::ago_in_words};
 use vs_wire::{WorkStatus, v1};
-use vsd_base::{http::request::name_of, web_address::is_loopback};
+use vsd_base::http::request::name_of;
 use vsd_core_catalog::videos::Catalog;
 use vsd_core_state::meta::table::Role;
 

@@ -5,6 +5,7 @@ use std::{
     fmt,
 };
 
+use itertools::Itertools;
 use vs_core::{
     id::{AssetId, NodeId},
     limit::PAGE_ITEMS_MAX,
@@ -84,12 +85,8 @@ impl fmt::Display for DiskSurvival {
 }
 
 fn lone_storage_node(nodes: &[v1::NodeInfo]) -> Option<&v1::NodeInfo> {
-    let mut storing =
-        nodes.iter().filter(|node| node.has_role(Role::Storage) && !node.is_removed());
-    match (storing.next(), storing.next()) {
-        (Some(only), None) => Some(only),
-        _ => None,
-    }
+    let storing = nodes.iter().filter(|node| node.has_role(Role::Storage) && !node.is_removed());
+    storing.exactly_one().ok()
 }
 
 /// Returns the most videos that depend on one disk alone, unless none does.

@@ -81,8 +81,7 @@ pub async fn join_cluster(
     let members = &other_nodes(config, members);
     match data.identity.stage {
         NodeStage::Joining if members.is_empty() => {
-            return Err(Failure::new(ErrorCode::DataDir, "this node has not joined a cluster yet")
-                .hint("on a machine of the cluster, `vsctl node add` prints the line with `--join` to run here"));
+            return Err(not_joined());
         }
         NodeStage::Joining => {}
         NodeStage::Bootstrapping | NodeStage::Admitted | NodeStage::Member => {
@@ -175,6 +174,13 @@ pub fn members_for_rejoin(
 /// `members` without this node: all machines may have the same list, with their own address in it.
 fn other_nodes(config: &Config, members: &[String]) -> Vec<String> {
     members.iter().filter(|member| **member != config.node.advertised_addr()).cloned().collect()
+}
+
+/// The failure for a node that no cluster has admitted.
+pub fn not_joined() -> Failure {
+    Failure::new(ErrorCode::DataDir, "this node has not joined a cluster yet").hint(
+        "on a machine of the cluster, `vsctl node add` prints the line with `--join` to run here",
+    )
 }
 
 async fn ask_until_admitted(

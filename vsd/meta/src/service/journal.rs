@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use itertools::Itertools;
 use openraft::EntryPayload;
 use vs_core::{
     codec,
@@ -220,11 +221,7 @@ impl Meta {
 impl MetaNode {
     pub(super) fn sole_voter(&self) -> Option<NodeId> {
         let members = self.leadership.metrics().membership_config;
-        let mut voters = members.voter_ids();
-        match (voters.next(), voters.next()) {
-            (Some(only), None) => Some(NodeId(only)),
-            _ => None,
-        }
+        members.voter_ids().exactly_one().ok().map(NodeId)
     }
 
     fn keeps_journal(&self) -> bool {

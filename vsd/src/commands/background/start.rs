@@ -72,9 +72,8 @@ pub(crate) fn main(args: &StartArgs) -> Result<Exit, Failure> {
     repeated.overrides.retain(|(key, _)| key != "node.token_file");
     install_hint_target(&repeated, &config);
 
-    // The unit comes first, since the directory of a service is closed to other users.
     let holder = Holder::of(&data_dir);
-    if let Some(unit) = Unit::meant_by(&config, holder.as_ref().ok().and_then(Holder::pid)) {
+    if let Some(unit) = Unit::meant_by(&config, &holder) {
         return defer_to_unit(&unit, args, &sources);
     }
     check_access(&data_dir)?;

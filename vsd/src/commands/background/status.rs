@@ -24,8 +24,7 @@ pub(crate) fn main(args: &NodeArgs) -> Result<Exit, Failure> {
     let data_dir = &config.node.data_dir;
     let holder = Holder::of(data_dir);
 
-    // The unit comes first, since the directory of a service is closed to other users.
-    if let Some(unit) = Unit::meant_by(&config, holder.as_ref().ok().and_then(Holder::pid)) {
+    if let Some(unit) = Unit::meant_by(&config, &holder) {
         return report_unit(&unit, &config);
     }
 

@@ -3,11 +3,9 @@
 use std::{fmt::Write, path::Path};
 
 use vs_client::cli::complete_hint;
-use vs_core::{
-    error::{ErrorCode, Failure},
-    id::NodeId,
-};
+use vs_core::{error::Failure, id::NodeId};
 use vsd_base::{call::Call, config::Config, web_address::WebAddress};
+use vsd_cluster::join::request::not_joined;
 use vsd_cluster::join::{
     data_dir::{self, NodeStage},
     marker::MarkerFile,
@@ -25,8 +23,7 @@ pub(super) fn node_name(data_dir: &Path) -> String {
 pub(super) fn member_id(data_dir: &Path) -> Result<NodeId, Failure> {
     let identity = data_dir::load_identity(data_dir)?;
     if identity.stage == NodeStage::Joining {
-        return Err(Failure::new(ErrorCode::DataDir, "this node has not joined a cluster yet")
-            .hint("on a machine of the cluster, `vsctl node add` prints the line to run here"));
+        return Err(not_joined());
     }
     Ok(identity.node)
 }

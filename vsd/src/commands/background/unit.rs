@@ -7,9 +7,11 @@ use std::{
 };
 
 use nix::unistd::Pid;
-use vs_core::text::shell_quote;
+use vs_core::{error::Failure, text::shell_quote};
 use vsd_base::config::{Config, ConfigSources, NodeConfig};
 use vsd_cluster::join::data_dir;
+
+use super::holder::Holder;
 
 /// The units that are asked for. systemd matches a pattern only against units that it has loaded.
 const UNIT_NAMES: [&str; 2] = ["vsd.service", "vsd*.service"];
@@ -49,15 +51,16 @@ impl Unit {
     }
 
     /// Like [`Self::of_node`]. If the user has no node in the default directory, a command without
-    /// flags can only mean the service of this machine.
-    pub(super) fn meant_by(config: &Config, holder: Option<Pid>) -> Option<Self> {
+    /// flags can only mean the service of this machine. An unknown holder is no error here, since the
+    /// directory of a service is closed to other users.
+    pub(super) fn meant_by(config: &Config, holder: &Result<Holder, Failure>) -> Option<Self> {
         let data_dir = &config.node.data_dir;
         if *data_dir == NodeConfig::default().data_dir
             && data_dir::is_unused(data_dir).unwrap_or(false)
         {
             return list(None).into_iter().find(|unit| unit.is_running() || unit.is_enabled);
         }
-        Self::of_node(config, holder)
+        Self::of_node(config, holder.as_ref().ok().and_then(Holder::pid))
     }
 
     pub(super) fn is_running(&self) -> bool {
