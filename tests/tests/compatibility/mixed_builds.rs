@@ -104,6 +104,7 @@ fn an_upgrade_rolls_through_a_cluster_while_a_video_plays() {
         await_versions(&upgraded, OLD, &[NEW, OLD, OLD]);
         vsctl(&upgraded, "status").ok().says(&["n2 runs an older vsd"]);
         vsctl(&upgraded, "cluster upgrade finish --yes").fails(6, "VS-E0601").says(&["n2, n3"]);
+        vsctl(cluster.tools(2), "cluster upgrade finish --yes").fails(6, "VS-E0601");
 
         // Each build leads the other, and reads all that the other writes.
         for (number, leader) in [(1, "n1"), (2, "n2")] {

@@ -4,7 +4,7 @@
 use clap::Subcommand;
 use serde_json::{Map, Value};
 use vs_client::rpc;
-use vs_core::error::Exit;
+use vs_core::error::{ErrorCode, Exit, Failure};
 use vs_json::values::{Timestamp, node_name, timestamp};
 use vs_wire::v1;
 use vsctl_base::calls::fetch_upgrade;
@@ -71,6 +71,7 @@ pub(crate) async fn run(command: UpgradeCommand, app: &App) -> anyhow::Result<Ex
             app.ui.confirm(&format!("{change}?")).await?;
             let request = v1::FinishUpgradeRequest { skipped_nodes: status.skippable_nodes };
             status = app.query(request, rpc!(operations.finish_upgrade)).await?;
+            check_raised(&status)?;
         }
     }
 
@@ -79,6 +80,16 @@ pub(crate) async fn run(command: UpgradeCommand, app: &App) -> anyhow::Result<Ex
         render_text(&row, status.raised_at_ms, style)
     })
     .map(|()| Exit::Ok)
+}
+
+/// A node that is not upgraded yet finds nothing to raise, and reports no error.
+fn check_raised(status: &v1::UpgradeStatus) -> Result<(), Failure> {
+    if status.cluster_version >= newest(status) {
+        return Ok(());
+    }
+    Err(Failure::new(ErrorCode::Conflict, "the cluster version was not raised")
+        .because("the node that has answered runs an older vsd")
+        .hint("upgrade vsd on all nodes, then run this again"))
 }
 
 /// What `finish` does, as the words of its question.
