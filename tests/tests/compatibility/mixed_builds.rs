@@ -248,7 +248,7 @@ fn the_previous_vsctl_neither_saves_nor_restores() {
     for (node, verb) in [(&node, "create"), (&empty, "restore")] {
         previous_vsctl(node, &format!("backup {verb} {}", backup.display()))
             .fails(6, "VS-E0601")
-            .says(&["upgrade vsctl"]);
+            .says(&["upgrade this client"]);
     }
 
     assert_eq!(files().out(), saved);

@@ -86,7 +86,7 @@ fn a_delay_holds_the_version_until_the_upgrade_is_finished() {
 
     vsctl(&tools, "cluster upgrade finish --yes")
         .ok()
-        .says(&["not possible", "the upgrade is complete"]);
+        .says(&["only by the snapshot", "the upgrade is complete"]);
     assert_eq!(version(&tools), json!([COMMAND_VERSION, false]));
 }
 

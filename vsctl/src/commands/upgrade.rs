@@ -126,12 +126,15 @@ fn render_text(row: &UpgradeRow, raised_at_ms: Option<u64>, style: &Style) -> St
             "upgrade {} (down), or go on without with `vsctl cluster upgrade finish`",
             older.join(" ")
         ),
+        None if !row.can_go_back => {
+            format!("upgrade or remove {}, which cannot start otherwise", older.join(" "))
+        }
         None => format!("upgrade {}, one at a time", older.join(" ")),
     };
     let back = if row.can_go_back {
         "possible until the cluster version is raised"
     } else {
-        "not possible"
+        "only by the snapshot from before an upgrade, which is kept for a week"
     };
 
     format!(

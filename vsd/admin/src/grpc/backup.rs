@@ -31,7 +31,7 @@ fn check_client(request: Request<()>) -> Result<Request<()>, Status> {
     let version: u32 = announced.and_then(|text| text.parse().ok()).unwrap_or(0);
     let (what, hint) = match version.cmp(&COMMAND_VERSION) {
         Ordering::Equal => return Ok(request),
-        Ordering::Less => ("this vsctl is older than the node", "upgrade vsctl"),
+        Ordering::Less => ("this vsctl is older than the node", "upgrade this client"),
         Ordering::Greater => ("this vsctl is newer than the node", "upgrade vsd on all nodes"),
     };
 
@@ -198,7 +198,7 @@ mod tests {
     #[test]
     fn a_client_of_another_release_is_told_which_side_to_upgrade() {
         assert_eq!(hint_for(Some(COMMAND_VERSION)), None);
-        assert_eq!(hint_for(None).as_deref(), Some("upgrade vsctl"));
+        assert_eq!(hint_for(None).as_deref(), Some("upgrade this client"));
         assert_eq!(
             hint_for(Some(COMMAND_VERSION + 1)).as_deref(),
             Some("upgrade vsd on all nodes")

@@ -106,7 +106,7 @@ impl AdminService {
             {
                 let why = Failure::new(
                     ErrorCode::NotSupported,
-                    "it runs a vsd version with incompatible digests",
+                    "it last ran another version of vsd, whose digests differ",
                 );
                 return (member.0, Err(PeerError::Refused(why)));
             }
