@@ -228,8 +228,15 @@ mod tests {
             ("Coast at night", "Coast at night"),
         ] {
             let (title, series) = (title.to_owned(), "Coast".to_owned());
+            let kind = Some(v1::VideoKind::Episode.into());
             assert_eq!(
-                own_name(&v1::Video { title, series, episode: Some(1), ..Default::default() }),
+                own_name(&v1::Video {
+                    title,
+                    series,
+                    kind,
+                    episode: Some(1),
+                    ..Default::default()
+                }),
                 own
             );
         }

@@ -2,7 +2,7 @@
 //! one state.
 
 mod admin;
-mod library;
+mod empty;
 pub(crate) mod maintenance;
 
 use std::{
@@ -25,8 +25,8 @@ use vs_core::{
 use vs_wire::{
     CallId, failure_to_wire, status_from_failure,
     v1::{
-        self, SessionState, VideoStatus, admin_server, cluster_server, library_server, meta_server,
-        upload_server,
+        self, SessionState, VideoStatus, access_server, admin_server, cluster_server,
+        library_server, meta_server, upload_server,
     },
 };
 
@@ -163,6 +163,7 @@ impl FakeDaemon {
         let server = tonic::transport::Server::builder()
             .add_service(meta_server::MetaServer::new(fake.clone()))
             .add_service(library_server::LibraryServer::new(fake.clone()))
+            .add_service(access_server::AccessServer::new(fake.clone()))
             .add_service(upload_server::UploadServer::new(fake.clone()))
             .add_service(admin_server::AdminServer::new(fake.clone()))
             .add_service(cluster_server::ClusterServer::new(fake.clone()))
@@ -359,6 +360,10 @@ impl meta_server::Meta for FakeDaemon {
             statuses => statuses.contains(&video.status),
         };
         let mut all: Vec<_> = state.videos.iter().filter(status_matches).cloned().collect();
+        all.retain(|video| {
+            video.id.starts_with(&request.id_prefix)
+                && video.title.starts_with(&request.title_prefix)
+        });
         if request.newest_first {
             all.reverse();
         }

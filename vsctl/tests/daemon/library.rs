@@ -79,7 +79,8 @@ async fn user_text_is_escaped_in_every_format() {
         assert_eq!(shown.stdout.contains("名前"), format != "name", "{format}");
     }
     let quiet = fake.run(&["ls", "-q", "--limit", "1"]).await;
-    assert_eq!((quiet.stdout, quiet.stderr), (format!("{BUNNY}\n"), String::new()));
+    let newest = "00000002-0000-4000-8000-000000000000\n";
+    assert_eq!((quiet.stdout.as_str(), quiet.stderr.as_str()), (newest, ""));
 }
 
 #[tokio::test]
