@@ -29,7 +29,9 @@ pub const RAFT_HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
 /// How often a cluster of one tries to elect itself.
 const SINGLE_VOTER_RETRY: Duration = Duration::from_millis(50);
 /// How many elections a node starts when it is asked to take over.
-const CAMPAIGN_ATTEMPTS: u32 = 5;
+const CAMPAIGN_ATTEMPTS: usize = 5;
+/// How much later than this node another may have heard the old leader.
+const LEASE_MARGIN: Duration = Duration::from_millis(20);
 /// How long a transfer of leadership may take: longer than the first campaign with the longest
 /// `metadata.election_timeout`.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
@@ -46,6 +48,8 @@ pub(crate) struct Elections {
     /// How long each election of a node that is to take over may take: longer than other nodes
     /// refuse to vote after hearing the old leader.
     pub(crate) campaign_timeout: Duration,
+    /// For how long a node refuses to vote after it has heard a leader.
+    pub(crate) leader_lease: Duration,
     pub(crate) heartbeat_interval: Duration,
 }
 
@@ -182,7 +186,12 @@ impl Elections {
     /// Becomes the leader at the request of the old one. Returns whether it did.
     pub(crate) async fn campaign_now(&self) -> Result<bool, MetaError> {
         let before = self.leadership.metrics().current_leader;
-        for _ in 0..CAMPAIGN_ATTEMPTS {
+
+        // The other nodes refuse the first attempt, since they have just heard the old leader. The second
+        // has to begin before their election timeouts end, or one of them could replace this node at once.
+        let first_timeout = self.leader_lease + LEASE_MARGIN;
+        let later_timeouts = std::iter::repeat(self.campaign_timeout);
+        for timeout in [first_timeout].into_iter().chain(later_timeouts).take(CAMPAIGN_ATTEMPTS) {
             if self.leadership.is_resigning() {
                 return Ok(false);
             }
@@ -190,7 +199,7 @@ impl Elections {
             self.leadership.reset_election_timer();
             self.raft.trigger().elect().await.map_err(MetaError::stopped)?;
 
-            let until = tokio::time::Instant::now() + self.campaign_timeout;
+            let until = tokio::time::Instant::now() + timeout;
             while tokio::time::Instant::now() < until {
                 match self.leadership.metrics().current_leader {
                     Some(leader) if leader == self.leadership.node().0 => return Ok(true),

@@ -185,6 +185,7 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
         peers: peers.clone(),
         log: log.clone(),
         campaign_timeout: options.election_timeout,
+        leader_lease: Duration::from_millis(vote_timeout_ms(options.election_timeout)),
         heartbeat_interval: options.heartbeat_interval,
     };
     let reader = ReadIndexWorker {
@@ -436,9 +437,13 @@ pub(crate) fn check_consistency(
     check_log_matches_state(dir, (purged, last), (applied, state.installed()))
 }
 
+fn vote_timeout_ms(election_timeout: Duration) -> u64 {
+    millis(election_timeout) * VOTE_TIMEOUT_PERCENT / 100
+}
+
 /// openraft's configuration. Its heartbeats and elections are off, because [`Elections`] runs them.
 pub(crate) fn raft_config(snapshot_entries: u64, election_timeout: Duration) -> Config {
-    let vote_timeout_ms = millis(election_timeout) * VOTE_TIMEOUT_PERCENT / 100;
+    let vote_timeout_ms = vote_timeout_ms(election_timeout);
     Config {
         cluster_name: "v-stack".to_owned(),
         heartbeat_interval: APPEND_TIMEOUT_MS,
