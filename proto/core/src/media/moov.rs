@@ -110,6 +110,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(ProptestConfig::with_cases(10_000))]
+
         #[test]
         fn a_damaged_file_gives_no_offset_outside_it(
             damage in prop::collection::vec((0..49_usize, prop_oneof![0..2_u8, any::<u8>()]), 1..4),

@@ -29,15 +29,9 @@ answer! {
     empty {
         browse(BrowseRequest) -> BrowseResponse;
         get_neighbours(GetNeighboursRequest) -> Neighbours;
-        move_videos(MoveVideosRequest) -> MoveVideosResponse;
-        rename_folder(RenameFolderRequest) -> RenameFolderResponse;
-        set_folder_viewers(SetFolderViewersRequest) -> SetFolderViewersResponse;
         get_audiences(GetAudiencesRequest) -> GetAudiencesResponse;
         find_files(FindFilesRequest) -> FindFilesResponse;
         find_lost_uploads(FindLostUploadsRequest) -> FindLostUploadsResponse;
-        set_position(SetPositionRequest) -> Position;
-        set_languages(Languages) -> Languages;
-        choose_skips(ChooseSkipsRequest) -> Skips;
         list_sources(ListSourcesRequest) -> ListSourcesResponse;
         list_playbacks(ListPlaybacksRequest) -> Playbacks;
         get_thumbnail(GetThumbnailRequest) -> Thumbnail;
@@ -45,6 +39,12 @@ answer! {
         list_related(ListRelatedRequest) -> RelatedVideos;
     }
     unimplemented {
+        move_videos(MoveVideosRequest) -> MoveVideosResponse;
+        rename_folder(RenameFolderRequest) -> RenameFolderResponse;
+        set_folder_viewers(SetFolderViewersRequest) -> SetFolderViewersResponse;
+        set_position(SetPositionRequest) -> Position;
+        set_languages(Languages) -> Languages;
+        choose_skips(ChooseSkipsRequest) -> Skips;
     }
 }
 

@@ -437,9 +437,10 @@ fn redundancy_is_set_through_any_video_of_the_asset() {
     assert_eq!(code(&meta.run(unknown)), Some(ErrorCode::NotFound));
 
     let before = meta.view().video(video_id(1)).expect("readable").expect("known");
-    meta.run(Command::ViewsAdd { counts: [(video_id(1), 2), (video_id(2), 9)].into() });
+    let command = Command::ViewsAdd { counts: [(video_id(1), 2), (video_id(2), 9)].into() };
+    meta.apply_entry(crate::meta::CommandEntry { wall_ms: 77_000, client: None, command });
     let after = meta.view().video(video_id(1)).expect("readable").expect("known");
-    assert_eq!(after, VideoRecord { views: 2, viewed_ms: after.viewed_ms, ..before });
+    assert_eq!(after, VideoRecord { views: 2, viewed_ms: Some(77_000), ..before });
     let many = (0..=1_000u32).map(|n| (VideoId(Uuid::from_u128(n.into())), 1)).collect();
     assert_eq!(code(&meta.run(Command::ViewsAdd { counts: many })), Some(ErrorCode::Invalid));
     meta.run(Command::VideoTrash { video: video_id(1) });
