@@ -57,7 +57,7 @@ pub(super) fn join_line(
 
     // `echo` is built into every shell, so the token is not an argument of any process.
     sanitize(&match admission {
-        Admission::Open if is_loopback(host) => line,
+        Admission::Open if listen.ip().is_loopback() => line,
         Admission::Open => format!("{line} --insecure"),
         Admission::Token(token) => format!("echo {} | {line} --token-file -", token.reveal()),
         Admission::TokenFile => format!("{line} --token-file {TOKEN_FILE}"),
@@ -166,6 +166,14 @@ mod tests {
                 .contains("--listen 0.0.0.0:7500 --advertise nas:7500 --insecure")
         );
         assert!(line(Some("[fd00::2]:7400")).contains("--listen '[::]:7400'"));
+    }
+
+    #[test]
+    fn only_a_node_that_listens_on_loopback_needs_no_insecure_flag() {
+        let line = |addr| join_line(Some(addr), &cluster_at("127.0.0.1:7400"), Admission::Open);
+
+        assert!(!line("[::1]:7401").contains("--insecure"));
+        assert!(line("0.0.0.0:7401").ends_with("--insecure"));
     }
 
     #[test]
