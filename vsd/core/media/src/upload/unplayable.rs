@@ -14,12 +14,12 @@ impl Unplayable {
     }
 
     pub(crate) fn killed(details: &str) -> Self {
-        let reason = format!("the server has probably run out of memory: {details}");
+        let reason = format!("{}: {details}", UnplayableCause::KILLED_PREFIX);
         Self { cause: UnplayableCause::Killed, reason }
     }
 
     pub(crate) fn without_room(details: &str) -> Self {
-        let reason = format!("no room for its tracks: {details}");
+        let reason = format!("{}: {details}", UnplayableCause::NO_SPACE_PREFIX);
         Self { cause: UnplayableCause::NoSpace, reason }
     }
 }

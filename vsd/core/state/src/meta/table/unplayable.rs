@@ -12,12 +12,17 @@ pub enum UnplayableCause {
 }
 
 impl UnplayableCause {
+    /// The first words of the reason for [`Self::NoSpace`].
+    pub const NO_SPACE_PREFIX: &str = "no room for its tracks";
+    /// The first words of the reason for [`Self::Killed`].
+    pub const KILLED_PREFIX: &str = "the server has probably run out of memory";
+
     /// The cause that a record has. Before command version 26 a record had none, and the first words of its reason encoded it.
     #[must_use]
     pub fn of_record(cause: Option<Self>, reason: &str) -> Self {
-        cause.unwrap_or(if reason.starts_with("no room for its tracks") {
+        cause.unwrap_or(if reason.starts_with(Self::NO_SPACE_PREFIX) {
             Self::NoSpace
-        } else if reason.starts_with("the server has probably run out of memory") {
+        } else if reason.starts_with(Self::KILLED_PREFIX) {
             Self::Killed
         } else {
             Self::Unreadable
