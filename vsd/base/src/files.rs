@@ -36,8 +36,12 @@ fn write_with_mode(dir: &Path, file: &str, mut content: impl Read, mode: u32) ->
     let new = dir.join(format!("{file}.new"));
     let mut written =
         File::options().write(true).create(true).truncate(true).mode(mode).open(&new)?;
-    io::copy(&mut content, &mut written)?;
-    written.sync_all()?;
+    if let Err(error) = io::copy(&mut content, &mut written).and_then(|_| written.sync_all()) {
+        // A partial file must not keep a disk full. The first error is the one to report.
+        let _ = fs::remove_file(&new);
+        return Err(error);
+    }
+
     fs::rename(&new, dir.join(file))?;
     File::open(dir)?.sync_all()
 }

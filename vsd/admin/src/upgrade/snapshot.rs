@@ -4,7 +4,7 @@ use std::{fs, io, path::Path, time::Duration};
 
 use tokio::task::block_in_place;
 use vs_core::error::Failure;
-use vsd_base::files::{copy_secret, data_dir_error, remove_file_if_exists};
+use vsd_base::files::{copy_secret, data_dir_error};
 use vsd_meta::Meta;
 
 /// The files are named `before-upgrade-VERSION.snapshot`, by the cluster version that they have.
@@ -19,11 +19,8 @@ pub(super) async fn save(meta: &Meta, data_dir: &Path) -> Result<(), Failure> {
     let path = data_dir.join(&name);
 
     let snapshot = meta.snapshot_file().await?;
-    if let Err(error) = block_in_place(|| copy_secret(data_dir, &name, snapshot)) {
-        // A part of it must not keep a disk full. The first error is the one to report.
-        let _ = remove_file_if_exists(data_dir, &format!("{name}.new"));
-        return Err(data_dir_error(&path, &error));
-    }
+    block_in_place(|| copy_secret(data_dir, &name, snapshot))
+        .map_err(|error| data_dir_error(&path, &error))?;
     tracing::info!(path = %path.display(), "saved a snapshot, which is kept for a week");
     Ok(())
 }
