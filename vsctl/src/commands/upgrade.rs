@@ -123,7 +123,7 @@ fn render_text(row: &UpgradeRow, raised_at_ms: Option<u64>, style: &Style) -> St
         }
         None if older.is_empty() => "nothing: the upgrade is complete".to_owned(),
         None if row.can_go_back && older == row.skippable_nodes => format!(
-            "upgrade {} (down), or go on without with `vsctl cluster upgrade finish`",
+            "upgrade {} (down), or run `vsctl cluster upgrade finish` to go on anyway",
             older.join(" ")
         ),
         None if !row.can_go_back => {
