@@ -196,8 +196,8 @@ opensearch: test-build
 	@$(CARGO) $(BLACK_BOX) --ignored --test-threads 1 search::opensearch::
 
 s3: need-tests test-build
-	@for package in minio-server seaweedfs garage; do .dev/servers.sh install $$package || exit 1; done
-	@for server in minio seaweedfs garage; do \
+	@for package in minio-server seaweedfs garage rclone; do .dev/servers.sh install $$package || exit 1; done
+	@for server in minio seaweedfs garage rclone_serve; do \
 	  echo "against $$server" && export VS_S3_SERVER=$$server && $(CARGO) $(BLACK_BOX) --include-ignored s3:: || exit 1; \
 	done
 

@@ -7,7 +7,7 @@
 #   servers.sh rabbitmq DATA PORT      takes PORT to PORT+3; TLS is on PORT+3 if DATA has server.pem and server.key
 #   servers.sh kafka DATA              the mock cluster of librdkafka, which writes its port to DATA/port
 #   servers.sh opensearch DATA PORT    takes PORT and PORT+1
-#   servers.sh garage|minio|seaweedfs DATA PORT      S3 on PORT, with its keys in DATA/credentials; takes PORT to PORT+7
+#   servers.sh garage|minio|seaweedfs|rclone_serve DATA PORT      S3 on PORT, with its keys in DATA/credentials; takes PORT to PORT+7
 #   servers.sh ntfy|smtp DATA PORT     for smtp, see tests/outside/smtp.py
 #   servers.sh nginx DATA              with the site in DATA/site.conf, and DATA/rtmp.conf if there is one
 #   servers.sh prometheus DATA PORT    with DATA/prometheus.yml
@@ -171,6 +171,11 @@ run_seaweedfs() {
     -filer.port.grpc=$((port + 7)) -master.volumeSizeLimitMB=1024 -volume.max=100 -volume.preStopSeconds=0
 }
 
+# Debian's rclone is too old to serve S3.
+run_rclone_serve() {
+  exec "$(install_once rclone)/bin/rclone" --config /dev/null serve s3 --addr "127.0.0.1:$2" --auth-key "$s3_key_id,$s3_secret" "$1"
+}
+
 run_nginx() {
   local data=$1 prefix temporary
   prefix=$(install_once nginx)
@@ -209,7 +214,7 @@ case "${1:-}" in
   rabbitmq) run_rabbitmq "$2" "$3" ;;
   kafka) exec "$(install_once python)/bin/python" "$(dirname "$0")/../tests/outside/brokers.py" run-kafka "$2" ;;
   opensearch) run_opensearch "$2" "$3" ;;
-  garage | minio | seaweedfs) run_s3 "$@" ;;
+  garage | minio | seaweedfs | rclone_serve) run_s3 "$@" ;;
   ntfy) exec "$(install_once ntfy)/bin/ntfy" serve --listen-http "127.0.0.1:$3" --visitor-request-limit-burst 100000 ;;
   smtp) exec "$(install_once aiosmtpd)/bin/python" "$(dirname "$0")/../tests/outside/smtp.py" "$2" "$3" ;;
   nginx) run_nginx "$2" ;;

@@ -86,15 +86,18 @@ impl Bucket {
         let prefix = &self.spec.place.prefix;
         let start = format!("{prefix}{start}");
         let target = format!("?prefix={}&uploads=", utf8_percent_encode(&start, IN_QUERY));
-        self.list_elements(&target, "Upload", |upload| {
+        let listed = self.list_elements(&target, "Upload", |upload| {
             let key = child_text(upload, "Key").filter(|key| key.starts_with(&start))?;
             Some(Upload {
                 key: key.strip_prefix(prefix)?.to_owned(),
                 id: child_text(upload, "UploadId")?.to_owned(),
             })
-        })
-        .await
-        .map(|page| page.items)
+        });
+        match listed.await {
+            // `rclone serve s3` answers so until its first multipart upload.
+            Err(StoreError::Missing) => Ok(Vec::new()),
+            listed => listed.map(|page| page.items),
+        }
     }
 
     /// The parts that have arrived, by their numbers from 0.

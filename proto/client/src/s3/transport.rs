@@ -12,7 +12,7 @@ use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use http_body_util::{BodyExt, StreamBody};
 use hyper::{
-    Method, Request, Response, Uri,
+    Method, Request, Response, StatusCode, Uri,
     body::{Body, Frame, Incoming},
     header::{self, HeaderValue},
 };
@@ -56,8 +56,13 @@ impl Transport {
         &self,
         request: HttpRequest,
     ) -> Result<Response<Bytes>, StoreError> {
-        let (head, body) = self.send(request).await?.into_parts();
+        let (mut head, body) = self.send(request).await?.into_parts();
         let body = read_body(body).await?;
+
+        // `rclone serve s3` sends a range with the status 200. The caller still compares it with what it has asked for.
+        if head.status == StatusCode::OK && head.headers.contains_key(header::CONTENT_RANGE) {
+            head.status = StatusCode::PARTIAL_CONTENT;
+        }
         if head.status.is_success() {
             Ok(Response::from_parts(head, body))
         } else {
