@@ -5,9 +5,8 @@ use std::{collections::BTreeMap, time::Duration};
 
 use super::limits::RateLimit;
 use crate::meta::{
-    AccessCommand, ChannelCommand, ChatCommand, Command, LibraryCommand, PlaylistCommand,
-    StreamCommand,
-    table::{AuditEntry, AuditFacts, AuditTarget},
+    ChannelCommand, ChatCommand, Command, LibraryCommand, PlaylistCommand, StreamCommand,
+    table::{AuditEntry, AuditFacts},
 };
 
 const REFUSALS_PER_HOUR: u64 = 500;
@@ -94,23 +93,6 @@ pub fn subject_of(command: &Command) -> Option<String> {
         }
         _ => return None,
     })
-}
-
-/// The account, group or channel that a command adds or edits.
-#[must_use]
-pub fn target_of(command: &Command) -> Option<AuditTarget> {
-    match command {
-        Command::Channel { channel, .. } => Some(AuditTarget::Channel(*channel)),
-        Command::Access(command) => match &**command {
-            AccessCommand::AccountAdd { account, .. }
-            | AccessCommand::AccountSet { account, .. } => Some(AuditTarget::Account(*account)),
-            AccessCommand::GroupAdd { group, .. } | AccessCommand::GroupSet { group, .. } => {
-                Some(AuditTarget::Group(*group))
-            }
-            _ => None,
-        },
-        _ => None,
-    }
 }
 
 fn stream_change(command: &StreamCommand) -> Option<&'static str> {

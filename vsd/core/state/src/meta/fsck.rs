@@ -16,6 +16,7 @@ use super::{
         alarms::Alarms,
         assets::{AssetRecord, AssetState, Assets, Cleanup, Dedup},
         audit::Audit,
+        backup_targets::{BackupTargets, NightlyBackup},
         channels::{Channels, RemovedChannels},
         chats::{Chats, Messages},
         clients::Clients,
@@ -41,8 +42,9 @@ use super::{
         settings::Settings,
         sinks::Sinks,
         sources::PurgedSources,
+        stamps::{ByAddition, ByChange, Lineages, Stamps, TombstoneQueue, Tombstones},
         streams::{OpenStreams, Streams},
-        tiers::{NightlyBackup, Tiers},
+        tiers::Tiers,
         tokens::Tokens,
         upgrade::Upgrade,
         uploads::Uploads,
@@ -73,7 +75,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 61] = [
+const TABLES: [(u8, CheckRecord); 68] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -110,6 +112,7 @@ const TABLES: [(u8, CheckRecord); 61] = [
     table_check::<Alarms>(),
     table_check::<Tiers>(),
     table_check::<NightlyBackup>(),
+    table_check::<BackupTargets>(),
     table_check::<Security>(),
     table_check::<Accounts>(),
     table_check::<Tokens>(),
@@ -135,6 +138,12 @@ const TABLES: [(u8, CheckRecord); 61] = [
     table_check::<Receipts>(),
     table_check::<SentNames>(),
     table_check::<Senders>(),
+    table_check::<Lineages>(),
+    table_check::<Stamps>(),
+    table_check::<Tombstones>(),
+    table_check::<TombstoneQueue>(),
+    table_check::<ByChange>(),
+    table_check::<ByAddition>(),
 ];
 
 /// Reads every record, passes problems to `on_issue` and the stored chunks of live assets to

@@ -18,7 +18,7 @@ use super::{
         dirs::{DirRecord, Dirs},
         events::{self, EventKind},
         journal, layouts,
-        notes::{LOST_PERIODS_MAX, LostPeriod, Notes, OperatorNotes},
+        stamps::{Lineages, Position, Span},
         tiers::{TierRecord, Tiers},
     },
     view::View,
@@ -40,10 +40,6 @@ pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableEr
         return Err(TableError::Read("the state has no cluster".to_owned()));
     };
 
-    if View::new(txn).follows(Rule::RecoveryNotes)? {
-        note_lost_period(txn, wall_ms)?;
-    }
-
     // The next asset id is recorded before the counters jump: lost entries may have allocated it
     // and any later one.
     txn.put::<EndedIncarnations>(&cluster.incarnation, &counters::peek_next(txn, Counter::Asset)?);
@@ -52,6 +48,13 @@ pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableEr
     txn.put::<Cluster>(&(), &cluster);
     for counter in ID_COUNTERS {
         counters::start_incarnation(txn, counter, cluster.incarnation)?;
+    }
+
+    if let Some(mut lineage) = View::new(txn).lineage()? {
+        let last = Position::new(cluster.incarnation, 0);
+        lineage.ended.push(lineage.current);
+        lineage.current = Span { recovered_ms: cluster.recovered_ms, last };
+        txn.put::<Lineages>(&(), &lineage);
     }
 
     // Lost entries may have written objects, and the library that they belong to may still run.
@@ -78,28 +81,6 @@ pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableEr
         journal::append_recovery(txn, cluster.incarnation, now, wall_ms)?;
     }
     Ok(cluster.incarnation.into())
-}
-
-/// Remembers which changes may be lost. Every change of access is audited, so the state has all of
-/// them up to the last entry of its audit log.
-fn note_lost_period(txn: &mut Txn<'_>, recovered_ms: u64) -> Result<(), TableError> {
-    let view = View::new(txn);
-    let after_ms = view.audit(None)?.first().map_or(0, |entry| entry.wall_ms);
-    let mut periods = view.lost_periods()?;
-    let notes = view.notes()?;
-
-    // A recovery that skips incarnations begins several at once.
-    periods.push(LostPeriod { after_ms, recovered_ms });
-    periods.dedup();
-    for period in &mut periods {
-        period.recovered_ms = period.recovered_ms.min(recovered_ms);
-    }
-    if periods.len() > LOST_PERIODS_MAX {
-        periods[0].recovered_ms = periods.remove(1).recovered_ms;
-    }
-
-    txn.put::<Notes>(&(), &OperatorNotes { lost_periods: periods, ..notes });
-    Ok(())
 }
 
 /// Registers a chunk directory that lost entries have added, under the id that its superblocks

@@ -64,7 +64,8 @@
 //! | `57` | [`table::sinks`] | name | [`SinkRecord`](table::sinks::SinkRecord) |
 //! | `58` | [`table::alarms`] | - | the raised alarms |
 //! | `59` | [`table::tiers`] | tier | [`TierRecord`](table::tiers::TierRecord) |
-//! | `5a` | [`table::tiers`] | | [`BackupSchedule`](table::tiers::BackupSchedule) |
+//! | `5a` | [`table::backup_targets`], from version 25 | - | [`BackupSchedule`](table::backup_targets::BackupSchedule) |
+//! | `5b` | [`table::backup_targets`] | name | [`BackupSchedule`](table::backup_targets::BackupSchedule) |
 //! | `60` | [`table::security`] | - | [`SecurityRecord`](table::SecurityRecord) |
 //! | `61` | [`table::accounts`] | account | [`AccountRecord`](table::AccountRecord) |
 //! | `62` | [`table::tokens`] | SHA-256 of the secret | [`TokenRecord`](table::TokenRecord) |
@@ -87,6 +88,12 @@
 //! | `92` | [`table::playlists`], ranks | playlist, video | rank |
 //! | `93` | [`table::playlists`], favourites | video | how many have it as a favourite |
 //! | `94` | [`table::sources`] | SHA-256 of owner and source | [`PurgedSource`](table::PurgedSource) |
+//! | `a0` | [`table::stamps`], lineage | - | [`Lineage`](table::stamps::Lineage) |
+//! | `a1` | [`table::stamps`] | kind, id | [`Stamp`](table::stamps::Stamp) |
+//! | `a2` | [`table::stamps`], tombstones | kind, id | [`Tombstone`](table::stamps::Tombstone) |
+//! | `a3` | [`table::stamps`], tombstones by age | kind, position, id | - |
+//! | `a4` | [`table::stamps`], videos by change | position, video | - |
+//! | `a5` | [`table::stamps`], videos by addition | position, video | - |
 
 pub mod apply;
 mod asset_changes;
@@ -98,6 +105,7 @@ pub(crate) mod fsck;
 pub(crate) mod incarnation;
 pub(crate) mod kv;
 pub(crate) mod layout_cache;
+pub mod merge;
 mod replay_rules;
 pub mod table;
 pub mod table_def;

@@ -52,10 +52,12 @@ pub(super) enum Rule {
     LastingBreaks,
     /// An erasure-coded asset can have replicated parts.
     ReplicatedParts,
-    /// The times of snapshots, and what each recovery may have lost, are noted.
+    /// The times of snapshots are noted.
     RecoveryNotes,
     /// A failed upload records its cause beside its reason.
     FailureCauses,
+    /// Changes leave stamps, and deletions leave tombstones.
+    Stamps,
 }
 
 impl Rule {
@@ -78,7 +80,7 @@ impl Rule {
             Self::Playlists => 21,
             Self::AcceptedSizes | Self::SettledDraftJobs | Self::LastingBreaks => 24,
             Self::ReplicatedParts | Self::RecoveryNotes => 25,
-            Self::FailureCauses => 26,
+            Self::FailureCauses | Self::Stamps => 26,
         }
     }
 

@@ -22,6 +22,7 @@ use crate::meta::{
         layouts::{EpochRefCounts, Layouts, may_hold_chunks},
         nodes::Nodes,
         parts::{MisplacedRows, Parts},
+        stamps::{ByAddition, ByChange, Position, RowKind, Stamps, TombstoneQueue, Tombstones},
         uploads::Uploads,
         videos::{ByAsset, ByTitle, Videos},
         watching::{ProgressByVideo, Progresses},
@@ -53,6 +54,7 @@ pub fn check(tables: &MemKvStore) {
     jobs_of_nodes_follow_their_desired_state(tables);
     a_worker_job_runs_only_with_a_lease_or_an_encoding(tables, &assets);
     drafts_match_their_records(tables, &assets);
+    indexes_of_stamps_are_exact(tables);
 
     assert_eq!(
         counters::peek_next(tables, Counter::OpenClients),
@@ -388,4 +390,33 @@ pub fn nothing_is_left(tables: &MemKvStore) {
             "upload {id} has ended and should be removed"
         );
     }
+}
+
+fn indexes_of_stamps_are_exact(tables: &MemKvStore) {
+    let view = View::new(tables);
+    let mut changes = BTreeSet::new();
+    let mut additions = BTreeSet::new();
+    for (row, stamp) in all::<Stamps>(tables) {
+        assert_eq!(view.tombstone(row), Ok(None), "{row:?} has a stamp and a tombstone");
+        if row.kind == RowKind::Video {
+            let video =
+                view.video(VideoId(row.id)).expect("readable").expect("a stamp has its video");
+            changes.insert((stamp.changed, video.id));
+            if video.trashed.is_none() && stamp.added > Position::default() {
+                additions.insert((stamp.added, video.id));
+            }
+        }
+    }
+
+    let mut queue = BTreeSet::new();
+    for (row, tombstone) in all::<Tombstones>(tables) {
+        queue.insert((row.kind, tombstone.deleted, row.id));
+        if row.kind == RowKind::Video {
+            changes.insert((tombstone.deleted, VideoId(row.id)));
+        }
+    }
+
+    assert!(all::<ByChange>(tables).into_iter().map(|(id, ())| id).eq(changes));
+    assert!(all::<ByAddition>(tables).into_iter().map(|(id, ())| id).eq(additions));
+    assert!(all::<TombstoneQueue>(tables).into_iter().map(|(id, ())| id).eq(queue));
 }

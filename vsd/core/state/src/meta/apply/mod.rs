@@ -45,6 +45,7 @@ mod restore;
 mod sent;
 mod sinks;
 mod sources;
+mod stamps;
 mod stream_times;
 mod stream_upkeep;
 mod streams;
@@ -145,7 +146,11 @@ impl ApplyContext<'_, '_> {
         }
 
         let response = self.dispatch(command)?;
+
         // The commands of a batch have recorded their own changes, and views are no events.
+        if !matches!(command, Command::Batch { .. }) {
+            self.stamp_changes()?;
+        }
         if !matches!(command, Command::Batch { .. } | Command::ViewsAdd { .. }) {
             self.record_changes()?;
         }

@@ -2,11 +2,14 @@
 
 use vs_core::id::NodeId;
 
-use super::context::{ApplyContext, ApplyError, ApplyResult, check_text, reject};
+use super::context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject};
 use crate::meta::{
     replay_rules::Rule,
     table::{
-        notes::{KNOWN_BACKUPS_MAX, KnownBackup, Notes, OperatorNotes, PLACE_CHARS_MAX},
+        notes::{
+            COVERAGE_EXCEPTIONS_MAX, Coverage, KNOWN_BACKUPS_MAX, KnownBackup, Notes,
+            OperatorNotes, PLACE_CHARS_MAX,
+        },
         rejection::{Reason, Subject},
         response::Response,
     },
@@ -39,6 +42,13 @@ impl ApplyContext<'_, '_> {
 
     pub(super) fn backup_note(&mut self, backup: &KnownBackup) -> ApplyResult {
         check_text(Subject::BackupPlace, &backup.place, PLACE_CHARS_MAX)?;
+        if let Some(Coverage { missing, trashed, .. }) = &backup.coverage {
+            check_count(
+                Subject::Videos,
+                missing.len().max(trashed.len()),
+                COVERAGE_EXCEPTIONS_MAX,
+            )?;
+        }
 
         let mut notes = self.view().notes()?;
         notes.backups.retain(|known| known.place != backup.place);

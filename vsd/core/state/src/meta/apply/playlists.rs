@@ -139,7 +139,11 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
-    fn playlist_remove(&mut self, id: PlaylistId, videos: &[VideoId]) -> Result<(), ApplyError> {
+    pub(super) fn playlist_remove(
+        &mut self,
+        id: PlaylistId,
+        videos: &[VideoId],
+    ) -> Result<(), ApplyError> {
         check_count(Subject::Videos, videos.len(), PAGE_ITEMS_MAX as usize)?;
         let mut playlist = self.require_playlist(id)?;
 

@@ -1,7 +1,7 @@
 //! Applies a [`RestoreCommand`].
 
 use vs_core::{
-    id::{AccountId, AssetId, ClusterId},
+    id::{AccountId, AssetId, ClusterId, VideoId},
     manifest::TrackKind,
 };
 
@@ -16,13 +16,13 @@ use crate::meta::{
         restore::{RestoreCommand, RestoredMedia, RestoredVideo},
     },
     table::{
-        accounts::{AccountRecord, Accounts},
+        accounts::{AccountRecord, Accounts, Principals},
         assets::Assets,
         events::EventKind,
         notes::Notes,
         rejection::{Reason, Subject},
         response::Response,
-        tokens::{TokenRecord, Tokens},
+        tokens::{Grant, TokenRecord, Tokens},
         videos::{self, FIRST_REVISION},
     },
 };
@@ -36,6 +36,7 @@ impl ApplyContext<'_, '_> {
         let result = match command {
             RestoreCommand::Video(video) => self.restore_video(video),
             RestoreCommand::MissingNotifiers(kinds) => self.note_missing_notifiers(kinds),
+            RestoreCommand::CloseVideo { video } => self.close_video(*video),
             _ if !is_secured => reject(Reason::NotSecured),
             RestoreCommand::Account { account, name, changes, created_ms, external_id } => {
                 self.restore_account(*account, name, changes, *created_ms)?;
@@ -73,6 +74,40 @@ impl ApplyContext<'_, '_> {
         // `token_add` checks the limits, but it would date the link today.
         self.token_add(link)?;
         self.txn.put::<Tokens>(&link.hash, link);
+        Ok(())
+    }
+
+    fn close_video(&mut self, id: VideoId) -> Result<(), ApplyError> {
+        for link in self.view().tokens()? {
+            if !link.is_open_link(self.wall_ms) {
+                continue;
+            }
+
+            let plays_it = match link.grant {
+                Grant::Link { video, .. } => video == id,
+                // The link of any other channel plays no private video.
+                Grant::ChannelLink { channel, .. } => self
+                    .view()
+                    .channel(channel)?
+                    .is_some_and(|it| it.last_recording == Some(id) && it.access.viewers.is_some()),
+                Grant::PlaylistLink { playlist, .. } => {
+                    if self.view().playlist_has(playlist, id)? {
+                        self.playlist_remove(playlist, &[id])?;
+                    }
+                    false
+                }
+                _ => false,
+            };
+            if plays_it {
+                let suspended = TokenRecord { is_suspended: true, ..link };
+                self.txn.put::<Tokens>(&suspended.hash, &suspended);
+            }
+        }
+
+        if self.view().video(id)?.is_some_and(|video| video.trashed.is_some()) {
+            self.viewers_set(id, Some(&Principals::new()))?;
+            self.restore(id)?;
+        }
         Ok(())
     }
 

@@ -88,6 +88,11 @@ impl ApplyContext<'_, '_> {
             }
             BackupSchedule { schedule } => self.backup_schedule(schedule.as_ref())?,
             BackupEnded { failure, .. } => self.backup_ended(failure.as_deref())?,
+            BackupTargetSet { name, schedule } => self.backup_target_set(name, schedule)?,
+            BackupTargetRemove { name } => self.backup_target_remove(name)?,
+            BackupTargetEnded { name, failure } => {
+                self.backup_target_ended(name, failure.as_deref())?
+            }
         }
         Ok(Response::Done)
     }

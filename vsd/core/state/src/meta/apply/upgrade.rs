@@ -91,6 +91,10 @@ impl ApplyContext<'_, '_> {
             journal::append_recovery(self.txn, incarnation, self.now, self.wall_ms)?;
         }
 
+        if Rule::Stamps.holds_in(&record) && !Rule::Stamps.holds_in(&before) {
+            self.begin_lineage()?;
+        }
+
         self.txn.put::<Upgrade>(&(), &record);
         Ok(Response::Done)
     }

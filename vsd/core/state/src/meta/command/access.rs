@@ -125,6 +125,10 @@ pub enum AccessCommand {
         hash: Hash,
         is_right: bool,
     },
+    /// Lets suspended links play again. Unknown ones are ignored. It needs command version 26.
+    LinksResume {
+        hashes: Vec<Hash>,
+    },
 }
 
 /// Changes to an account. A field that is `None` stays as it is.

@@ -522,8 +522,27 @@ impl Command {
             Self::Batch { entries } => {
                 entries.iter().map(|entry| entry.command.version()).fold(PREVIOUS_VERSION, u32::max)
             }
+            _ if self.is_of_version_26() => 26,
             // `VersionRaise` is new too, but it is what brings the cluster to the new version.
             _ => PREVIOUS_VERSION,
+        }
+    }
+
+    fn is_of_version_26(&self) -> bool {
+        match self {
+            Self::Access(command) => matches!(**command, AccessCommand::LinksResume { .. }),
+            Self::Restore(command) => match &**command {
+                RestoreCommand::Link(link) => link.is_suspended,
+                other => matches!(other, RestoreCommand::CloseVideo { .. }),
+            },
+            Self::Tier(command) => matches!(
+                **command,
+                TierCommand::BackupTargetSet { .. }
+                    | TierCommand::BackupTargetRemove { .. }
+                    | TierCommand::BackupTargetEnded { .. }
+            ),
+            Self::BackupNote(backup) => backup.coverage.is_some() || backup.encryption.is_some(),
+            _ => false,
         }
     }
 

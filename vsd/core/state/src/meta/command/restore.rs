@@ -41,6 +41,9 @@ pub enum RestoreCommand {
     Video(RestoredVideo),
     /// Lists the notifiers of a backup as missing, unless the library has a sink of that name.
     MissingNotifiers(BTreeMap<String, NotifierKind>),
+    /// Makes sure that a removed video opens to nobody when it comes back. Its links are suspended, and it leaves the
+    /// playlists that have links. If it is in the trash, it becomes private and leaves it. It needs command version 26.
+    CloseVideo { video: VideoId },
 }
 
 /// What a backup knows about a video besides its content and description.

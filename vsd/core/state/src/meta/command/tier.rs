@@ -8,7 +8,8 @@ use vs_core::{
 
 use crate::meta::table::{
     LeaderTerm,
-    tiers::{BackupSchedule, BucketAccess, LossCause, SealedKey, TierError, TierSnapshot},
+    backup_targets::BackupSchedule,
+    tiers::{BucketAccess, LossCause, SealedKey, TierError, TierSnapshot},
 };
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -121,12 +122,26 @@ pub enum TierCommand {
         failure: String,
     },
 
-    /// `None` turns the nightly backup off.
+    /// Sets the one schedule of command version 25. `None` turns it off.
     BackupSchedule {
         schedule: Option<BackupSchedule>,
     },
     BackupEnded {
         failure: Option<String>,
         term: LeaderTerm,
+    },
+
+    /// Adds a target, or replaces the one at the same place. This and the next two need command version 26.
+    BackupTargetSet {
+        name: String,
+        schedule: BackupSchedule,
+    },
+    /// Changes nothing if there is no such target.
+    BackupTargetRemove {
+        name: String,
+    },
+    BackupTargetEnded {
+        name: String,
+        failure: Option<String>,
     },
 }

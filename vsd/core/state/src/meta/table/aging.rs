@@ -11,7 +11,9 @@ use super::{clock::ClusterTime, settings::SettingName};
 use crate::meta::{
     kv::{KvStore, TableError, Txn},
     table_def::{TableDef, key, page},
+    view::{Read, View},
 };
+use vs_core::id::VideoId;
 
 /// What expires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,6 +72,15 @@ pub(crate) fn first_expired(
     let first = page::<ExpiryQueue>(tables, &key::<ExpiryQueue>(&(kind as u8)), None, 1)?;
     let Some(((_, since, what), ())) = first.into_iter().next() else { return Ok(None) };
     Ok((since.plus_ms(kind.limit_ms(tables)?) <= now).then_some((since, what)))
+}
+
+impl View<'_> {
+    /// Lists the videos in the trash, oldest first.
+    pub fn trashed_videos(&self) -> Read<Vec<VideoId>> {
+        let prefix = key::<ExpiryQueue>(&(ExpiryKind::Trash as u8));
+        let rows = page::<ExpiryQueue>(self.tables, &prefix, None, usize::MAX)?;
+        Ok(rows.into_iter().map(|((.., id), ())| VideoId(id)).collect())
+    }
 }
 
 /// When the oldest entry of a kind is due.

@@ -17,8 +17,6 @@ use crate::meta::{
 
 /// The most entries in one command.
 pub const AUDIT_BATCH_MAX: usize = 500;
-/// The most targets of one entry. Only a restore changes more in one request.
-pub const AUDIT_TARGETS_MAX: usize = 64;
 
 /// Who did what, and how it ended.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -33,12 +31,12 @@ pub struct AuditFacts {
     /// `ok`, `unknown` or an error code.
     pub outcome: String,
     pub is_refusal: bool,
-    /// What the request has changed. `None` before command version 25, when only `subject` told.
+    /// Only the previous release writes and reads these. They are kept so that its replicas agree with ours.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub targets: Option<BTreeSet<AuditTarget>>,
 }
 
-/// Something that has no time of its last change, so that only the audit log tells of it.
+/// What a request has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AuditTarget {

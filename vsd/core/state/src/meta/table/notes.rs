@@ -4,9 +4,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
-use vs_core::id::{ClusterId, NodeId};
+use vs_core::id::{ClusterId, NodeId, VideoId};
 
-use super::{jobs::is_zero, nodes::Role, sinks::NotifierKind};
+use super::{
+    jobs::is_zero,
+    nodes::Role,
+    sinks::NotifierKind,
+    stamps::{Position, RowId, Stamp},
+    videos::VideoRecord,
+};
 use crate::meta::{
     table_def::{TableDef, load},
     view::{Read, View},
@@ -14,8 +20,8 @@ use crate::meta::{
 
 /// The most backups that a library remembers. The one that was noted longest ago makes room.
 pub const KNOWN_BACKUPS_MAX: usize = 32;
-/// The most recoveries that a library tells apart. Earlier ones are merged.
-pub const LOST_PERIODS_MAX: usize = 32;
+/// The most videos in each list of a [`Coverage`].
+pub const COVERAGE_EXCEPTIONS_MAX: usize = 1_000;
 pub const PLACE_CHARS_MAX: usize = 4_096;
 
 /// The one record that holds all notes.
@@ -29,8 +35,7 @@ pub struct OperatorNotes {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup_listed_ms: Option<u64>,
     /// For each library whose accounts and links were restored here: when they were saved, by that
-    /// library's clock. If one of them is missing now, it was removed on purpose, so no later
-    /// restore adds it again.
+    /// library's clock. That time identifies the backup, so that repeating its restore closes nothing again.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub access_restored_ms: BTreeMap<ClusterId, u64>,
     /// Wall time at which a stored original was last given up, unless a snapshot was saved since.
@@ -48,7 +53,7 @@ pub struct OperatorNotes {
     /// accepts a loss.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub widest_layout: u64,
-    /// What each recovery may have lost, oldest first. [`View::lost_periods`] completes it.
+    /// Only the previous release writes and reads these. They are kept so that its replicas agree with ours.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_periods: Vec<LostPeriod>,
     /// Wall time at which a snapshot was last saved from the running library.
@@ -60,18 +65,10 @@ pub struct OperatorNotes {
     pub missing_notifiers: BTreeMap<String, NotifierKind>,
 }
 
-/// The wall times between the last change that a recovery has kept and the recovery itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LostPeriod {
-    pub after_ms: u64,
-    pub recovered_ms: u64,
-}
-
-impl LostPeriod {
-    #[must_use]
-    pub fn contains(self, wall_ms: u64) -> bool {
-        self.after_ms < wall_ms && wall_ms < self.recovered_ms
-    }
+    after_ms: u64,
+    recovered_ms: u64,
 }
 
 /// A backup, as `vsctl` has last reported it. The times are wall times of that machine.
@@ -93,6 +90,53 @@ pub struct KnownBackup {
     /// Whether it may be, because its disk or one of the library is not identified.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_disk_unknown: bool,
+    /// The videos that it has. `None` until a run has ended under command version 26.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub coverage: Option<Coverage>,
+    /// `None` until a run has ended under command version 26.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub encryption: Option<BackupEncryption>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum BackupEncryption {
+    Encrypted,
+    /// The owner has asked for a backup that is not encrypted.
+    Declined,
+    /// It is not encrypted, and nobody was asked.
+    Missing,
+}
+
+/// The videos of a backup: all that were outside the trash at one position, with few exceptions.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Coverage {
+    pub position: Position,
+    /// The videos that the run could not copy.
+    pub missing: BTreeSet<VideoId>,
+    /// The videos in the trash that it has from earlier runs.
+    pub trashed: BTreeSet<VideoId>,
+}
+
+impl Coverage {
+    /// Whether the backup has the present file of a video.
+    #[must_use]
+    pub fn includes(&self, video: &VideoRecord, stamp: &Stamp) -> bool {
+        let was_trashed = video.trashed.is_some() && stamp.trashed <= Some(self.position);
+        stamp.added <= self.position
+            && !self.missing.contains(&video.id)
+            && (!was_trashed || self.trashed.contains(&video.id))
+    }
+}
+
+impl KnownBackup {
+    /// Returns its videos, unless its last check has failed. After a recovery they are not known until its next run.
+    #[must_use]
+    pub fn trusted_coverage(&self, incarnation: u16) -> Option<&Coverage> {
+        let coverage = self.coverage.as_ref()?;
+        let is_trusted = self.damaged_videos == 0 && coverage.position.incarnation() == incarnation;
+        is_trusted.then_some(coverage)
+    }
 }
 
 pub(crate) struct Notes;
@@ -114,25 +158,15 @@ impl View<'_> {
         Ok(self.storage_node_count()? < self.notes()?.widest_layout)
     }
 
-    /// Lists the periods in which changes may have been lost, oldest first. A recovery before command
-    /// version 25 may have lost anything before it.
-    pub fn lost_periods(&self) -> Read<Vec<LostPeriod>> {
-        let mut periods = self.notes()?.lost_periods;
-        if let Some(cluster) = self.cluster()?.filter(|cluster| cluster.incarnation > 0)
-            && periods.is_empty()
-        {
-            let recovered_ms = cluster.recovered_ms.unwrap_or(u64::MAX);
-            periods.push(LostPeriod { after_ms: 0, recovered_ms });
+    /// Counts the videos outside the trash that a backup does not have.
+    pub fn count_uncovered(&self, coverage: &Coverage) -> Read<u64> {
+        let mut count = self.count_added_after(coverage.position)?;
+        for id in &coverage.missing {
+            let is_listed = self.video(*id)?.is_some_and(|video| video.trashed.is_none());
+            let is_counted = self.stamp(RowId::video(*id))?.added > coverage.position;
+            count += u64::from(is_listed && !is_counted);
         }
-        Ok(periods)
-    }
-
-    /// Returns the wall time of the recovery that may have lost the changes at `wall_ms`, or else of
-    /// the last recovery.
-    pub fn recovery_after(&self, wall_ms: u64) -> Read<Option<u64>> {
-        let lost = self.notes()?.lost_periods.into_iter().find(|period| period.contains(wall_ms));
-        let last_ms = self.cluster()?.and_then(|cluster| cluster.recovered_ms);
-        Ok(lost.map(|period| period.recovered_ms).or(last_ms))
+        Ok(count)
     }
 
     pub fn notes(&self) -> Read<OperatorNotes> {

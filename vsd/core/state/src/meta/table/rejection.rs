@@ -136,7 +136,11 @@ reasons! {
     TierInUse { name: String, videos: u64 } = Conflict,
         "tier {name} is in use (videos in it or moving to it, including the trash: {videos})";
     PrefixInUse { place: String } = Conflict,
-        "the prefix overlaps {place}, which is a tier or the nightly backup";
+        "the prefix overlaps {place}, which is a tier or a nightly backup";
+    InvalidBackupName { limit: usize } = Invalid,
+        "invalid backup name: expected up to {limit} lowercase letters, digits, `.`, `_` and `-`, with a letter or digit first";
+    BackupNameTaken { name: String, place: String } = Conflict,
+        "the name `{name}` belongs to the backup in {place}";
     TrackTier { track: String } = Invalid, "track {track} is not in the tier of its version";
 
     // events
@@ -445,6 +449,7 @@ macro_rules! subjects {
 subjects! {
     Authorities = "certificate file";
     BackupPlace = "backup location";
+    BackupTargets = "nightly backups";
     Sinks = "sinks";
     Tiers = "tiers";
     Encodings = "renditions being watched or encoded";

@@ -1,12 +1,11 @@
-//! Tiers and the nightly backup: the buckets that the cluster itself writes to.
+//! Tiers, and how the nodes reach a bucket.
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
     bucket::BucketSpec,
     error::Failure,
-    id::{AssetId, NodeId, TierId},
+    id::{AssetId, TierId},
     manifest::ObjectId,
-    unit::DAY_MS,
 };
 
 use super::{clock::ClusterTime, jobs::is_zero, sealed::Sealed, sinks::DETAIL_CHARS_MAX};
@@ -16,8 +15,6 @@ use crate::meta::{
 };
 
 pub const TIERS_MAX: usize = 16;
-const MINUTE_MS: u64 = 60_000;
-const HOUR_MS: u64 = 60 * MINUTE_MS;
 
 /// All that a node needs to use a bucket.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -218,77 +215,6 @@ impl TableDef for Tiers {
     type Value = TierRecord;
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct BackupSchedule {
-    /// Empty if there is a `folder`.
-    pub access: BucketAccess,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub folder: Option<NodeFolder>,
-    /// In UTC.
-    pub minute_of_day: u32,
-    /// The wall time at which an admin has set it.
-    pub set_ms: u64,
-    pub last_run: Option<ScheduledRun>,
-}
-
-/// A folder that only one node can reach, such as a USB disk.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct NodeFolder {
-    pub node: NodeId,
-    /// The folder's absolute path on the node.
-    pub path: String,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ScheduledRun {
-    /// Wall time.
-    pub ended_ms: u64,
-    pub failure: Option<String>,
-    /// How many runs before this one have failed in a row.
-    pub earlier_failures: u32,
-}
-
-impl BackupSchedule {
-    /// The path of its folder, or `s3://BUCKET/PREFIX`.
-    #[must_use]
-    pub fn place(&self) -> String {
-        match &self.folder {
-            Some(folder) => folder.path.clone(),
-            None => self.access.spec.place.to_string(),
-        }
-    }
-
-    /// When the next run is due, in wall time. The first is due at once, and a failed one is repeated
-    /// after an hour, then after two, and so on.
-    #[must_use]
-    pub fn next_run_ms(&self, now_ms: u64) -> u64 {
-        // A run in the future was recorded by a clock that was wrong.
-        let Some(last) = self.last_run.as_ref().filter(|last| last.ended_ms < now_ms + DAY_MS)
-        else {
-            return now_ms;
-        };
-
-        let on_that_day =
-            last.ended_ms / DAY_MS * DAY_MS + u64::from(self.minute_of_day) * MINUTE_MS;
-        let next_night =
-            if on_that_day > last.ended_ms { on_that_day } else { on_that_day + DAY_MS };
-        if last.failure.is_none() {
-            return next_night;
-        }
-
-        let pause_ms = HOUR_MS.saturating_mul(2_u64.saturating_pow(last.earlier_failures));
-        next_night.min(last.ended_ms.saturating_add(pause_ms))
-    }
-}
-
-pub(crate) struct NightlyBackup;
-
-impl TableDef for NightlyBackup {
-    const TAG: u8 = 0x5a;
-    type Id = ();
-    type Value = BackupSchedule;
-}
-
 impl View<'_> {
     pub fn tier(&self, id: TierId) -> Read<Option<TierRecord>> {
         load::<Tiers>(self.tables, &id.0)
@@ -301,42 +227,5 @@ impl View<'_> {
     /// The oldest first.
     pub fn tiers(&self) -> Read<Vec<TierRecord>> {
         self.all::<Tiers>(TIERS_MAX)
-    }
-
-    pub fn backup_schedule(&self) -> Read<Option<BackupSchedule>> {
-        load::<NightlyBackup>(self.tables, &())
-    }
-
-    /// Returns the buckets of all tiers and of the nightly backup.
-    pub fn buckets(&self) -> Read<Vec<BucketAccess>> {
-        let schedule = self.backup_schedule()?.filter(|schedule| schedule.folder.is_none());
-        let of_backup = schedule.map(|schedule| schedule.access);
-        Ok(self.tiers()?.into_iter().map(|tier| tier.access).chain(of_backup).collect())
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_backup_is_due_at_the_next_three_o_clock_or_four_hours_after_a_third_failure() {
-        let due_hour = |ended_hour: u64, failure: Option<&str>| {
-            let last = ScheduledRun {
-                ended_ms: ended_hour * HOUR_MS,
-                failure: failure.map(str::to_owned),
-                earlier_failures: 2,
-            };
-            let schedule = BackupSchedule {
-                access: BucketAccess::default(),
-                folder: None,
-                minute_of_day: 180,
-                set_ms: 0,
-                last_run: Some(last),
-            };
-            schedule.next_run_ms(30 * HOUR_MS) / HOUR_MS
-        };
-        assert_eq!([2, 3, 23, 28, 999].map(|hour| due_hour(hour, None)), [3, 27, 27, 51, 30]);
-        assert_eq!([25, 28].map(|hour| due_hour(hour, Some("no store"))), [27, 32]);
     }
 }

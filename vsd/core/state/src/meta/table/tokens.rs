@@ -124,6 +124,9 @@ pub struct TokenRecord {
     /// For a TV with a PIN: the time at which its wrong PINs no longer count. Only `PinAttempt` sets it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wrong_pins_until_ms: Option<u64>,
+    /// For a link: it plays nothing until somebody resumes it. A restore sets this, from command version 26 on.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_suspended: bool,
 }
 
 impl TokenRecord {
@@ -142,6 +145,7 @@ impl TokenRecord {
             frame_sites: Vec::new(),
             hides_private: false,
             wrong_pins_until_ms: None,
+            is_suspended: false,
         }
     }
 

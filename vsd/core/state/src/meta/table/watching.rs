@@ -93,6 +93,15 @@ impl View<'_> {
         load::<Progresses>(self.tables, &(viewer, video))
     }
 
+    /// A page of the positions of all viewers.
+    pub fn all_progress(
+        &self,
+        after: Option<(ViewerId, VideoId)>,
+        limit: u32,
+    ) -> Read<Vec<((ViewerId, VideoId), Progress)>> {
+        page::<Progresses>(self.tables, &[Progresses::TAG], after.as_ref(), clamped(limit))
+    }
+
     /// A page of what a viewer has played, in the order of the videos' ids.
     pub fn progress_of(
         &self,

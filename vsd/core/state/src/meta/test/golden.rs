@@ -22,9 +22,9 @@ use vs_core::{
 };
 
 use super::{
-    access, apps, channels, cleared_facts, cluster_size, content, daily_views, derived, edit_basis,
-    events, golden_24, golden_25, groups, kinds, ladder, library, live, notifiers, pieces,
-    playlists, recovery, restore, tiers, upgrade,
+    access, apps, backups, channels, cleared_facts, cluster_size, content, daily_views, derived,
+    edit_basis, events, golden_24, golden_25, groups, kinds, ladder, library, live, notifiers,
+    pieces, playlists, recovery, restore, tiers, upgrade,
 };
 use crate::{
     meta::{
@@ -436,6 +436,7 @@ fn commands_of_all_releases_still_decode() {
         include_bytes!("../golden/commands-v25-pictures.bin"),
     );
     assert_written_as(&upgrade::entries(), include_bytes!("../golden/commands-v26.bin"));
+    assert_written_as(&backups::entries(), include_bytes!("../golden/commands-v26-backups.bin"));
 }
 
 #[test]

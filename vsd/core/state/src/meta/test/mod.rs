@@ -3,6 +3,7 @@
 
 mod access;
 mod apps;
+mod backups;
 mod channels;
 mod cleared_facts;
 mod cluster_size;

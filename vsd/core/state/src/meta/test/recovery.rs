@@ -16,8 +16,9 @@ use crate::{
         Command, CommandEntry, TierCommand, UploadBegin,
         table::{
             AssetState, Response,
+            backup_targets::{BackupSchedule, NodeFolder},
             notes::{KNOWN_BACKUPS_MAX, KnownBackup},
-            tiers::{BackupSchedule, BucketAccess, LossCause, NodeFolder, TierSnapshot},
+            tiers::{BucketAccess, LossCause, TierSnapshot},
         },
     },
     testing::{
@@ -35,6 +36,8 @@ const POSTER: u8 = 2;
 
 fn backup(place: &str) -> KnownBackup {
     KnownBackup {
+        coverage: None,
+        encryption: None,
         is_on_own_disk: false,
         is_disk_unknown: false,
         place: place.to_owned(),
@@ -56,6 +59,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         folder: Some(NodeFolder { node: NodeId(2), path: "/usb".to_owned() }),
         minute_of_day: 180,
         set_ms: 4,
+        is_clear_by_choice: false,
         last_run: None,
     };
     let snapshot = TierSnapshot { index: 5, last_event: 6, claim: 7, taken_ms: 8 };

@@ -10,8 +10,9 @@ use crate::meta::{
     Command, CommandEntry, TierCommand,
     table::{
         LeaderTerm, Redundancy, SettingName,
+        backup_targets::{BackupSchedule, ScheduledRun},
         sealed::Sealed,
-        tiers::{BackupSchedule, BucketAccess, ScheduledRun, SealedKey, TierError},
+        tiers::{BucketAccess, SealedKey, TierError},
     },
 };
 
@@ -70,6 +71,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
                 minute_of_day: 180,
                 folder: None,
                 set_ms: 4,
+                is_clear_by_choice: false,
                 last_run,
             }),
         },
