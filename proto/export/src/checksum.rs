@@ -14,7 +14,8 @@ pub async fn length_and_hash(path: &Path) -> io::Result<(u64, Hash)> {
     let reading = tokio::task::spawn_blocking(move || {
         let mut file = File::open(path)?;
         let mut hasher = Hasher::default();
-        let mut buffer = vec![0; 1 << 20];
+        let buffer_bytes = file.metadata()?.len().clamp(1 << 12, 1 << 20);
+        let mut buffer = vec![0; usize::try_from(buffer_bytes).unwrap_or(1 << 20)];
         let mut bytes = 0;
         while let length @ 1.. = file.read(&mut buffer)? {
             hasher.update(&buffer[..length]);

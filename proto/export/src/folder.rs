@@ -9,7 +9,7 @@ use std::{
     time::{Duration, SystemTime},
 };
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -38,6 +38,19 @@ pub trait Exporting: Sync {
 
     /// Shows a warning or a note.
     fn message(&self, text: &str);
+}
+
+/// What an export has of one video. A later run can [keep](ExportFolder::keep) it without writing anything.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct AddedVideo {
+    listed: ListedVideo,
+    title: String,
+    sha256: String,
+    is_duplicate: bool,
+    /// Its line in the archive file of yt-dlp.
+    source: Option<String>,
+    /// The path below the top and the SHA-256 of each of its files.
+    pub files: Vec<(PathBuf, String)>,
 }
 
 /// An export while it is written.
@@ -147,24 +160,39 @@ impl<'a> ExportFolder<'a> {
         Ok(())
     }
 
+    /// Lists the videos that earlier runs have written.
+    #[must_use]
+    pub fn earlier_ids(&self) -> HashSet<VideoId> {
+        self.earlier_videos.iter().map(|video| video.id).collect()
+    }
+
     /// Dates the file of a video, and writes its JSON file and its `.nfo`. `beside` has the path
-    /// and the SHA-256 of each of its subtitles and pictures.
+    /// and the SHA-256 of each of its subtitles and pictures. A dry run returns `None`.
     pub fn add<'b>(
         &mut self,
         mut video: ExportedVideo,
         path: &Path,
         beside: impl Iterator<Item = (&'b Path, &'b str)>,
-    ) -> Result<(), Failure> {
+    ) -> Result<Option<AddedVideo>, Failure> {
         if self.command.is_dry_run() {
-            return Ok(());
+            return Ok(None);
         }
 
-        video.is_duplicate = !self.contents.insert(video.sha256.clone());
-        self.write(&ExportedVideo::path_beside(path), &to_json(&video)?)?;
+        video.is_duplicate = self.contents.contains(&video.sha256);
+        let json_path = ExportedVideo::path_beside(path);
+        let json = to_json(&video)?;
+        self.write(&json_path, &json)?;
 
         // Some file systems keep no dates, which the JSON file has too.
         let date = SystemTime::UNIX_EPOCH + Duration::from_millis(video.file_date_ms());
         let _ = File::open(path).and_then(|file| file.set_modified(date));
+
+        let hash_of = |text: &str| Hash::of(text.as_bytes()).to_string();
+        let mut files = vec![
+            (self.below_top(path), video.sha256.clone()),
+            (self.below_top(&json_path), hash_of(&json)),
+        ];
+        files.extend(beside.map(|(file, sha256)| (self.below_top(file), sha256.to_owned())));
 
         let detail = video.to_detail();
         for nfo in [NfoFile::of_video(&detail, path), NfoFile::of_series(&detail, self.root, path)]
@@ -172,21 +200,44 @@ impl<'a> ExportFolder<'a> {
             .flatten()
         {
             if nfo.write_or_update()? {
-                self.sums
-                    .insert(self.below_top(&nfo.path), Hash::of(nfo.text.as_bytes()).to_string());
+                files.push((self.below_top(&nfo.path), hash_of(&nfo.text)));
             }
         }
 
-        for (file, sha256) in beside {
-            self.sums.insert(self.below_top(file), sha256.to_owned());
+        let source = video.tags.get(SOURCE_TAG).zip(video.tags.get(SOURCE_ID_TAG));
+        let added = AddedVideo {
+            listed: ListedVideo { id: video.id, path: self.below_top(path) },
+            source: source.map(|(site, id)| format!("{site} {id}")),
+            title: video.title,
+            sha256: video.sha256,
+            is_duplicate: video.is_duplicate,
+            files,
+        };
+        self.sums.extend(added.files.iter().cloned());
+        self.list(&added);
+        Ok(Some(added))
+    }
+
+    /// Lists a video whose files are as an earlier run has left them. Returns false if it has to be added again, because
+    /// it has become or ceased to be a duplicate of an older one.
+    pub fn keep(&mut self, video: &AddedVideo) -> bool {
+        let is_current = self.command.is_dry_run()
+            || video.is_duplicate == self.contents.contains(&video.sha256);
+        if is_current {
+            self.list(video);
         }
-        self.sums.insert(self.below_top(path), video.sha256.clone());
-        self.videos.push(ListedVideo { id: video.id, path: self.below_top(path) });
-        self.titles.insert(video.id, video.title.clone());
-        if let Some((site, id)) = video.tags.get(SOURCE_TAG).zip(video.tags.get(SOURCE_ID_TAG)) {
-            self.sources.insert(format!("{site} {id}"));
+        is_current
+    }
+
+    fn list(&mut self, video: &AddedVideo) {
+        self.contents.insert(video.sha256.clone());
+        self.videos.push(video.listed.clone());
+        self.titles.insert(video.listed.id, video.title.clone());
+        self.sources.extend(video.source.clone());
+        for (path, sha256) in &video.files {
+            // Episodes share the `.nfo` of their series. If this run has rewritten it, it has listed it already.
+            self.sums.entry(path.clone()).or_insert_with(|| sha256.clone());
         }
-        Ok(())
     }
 
     /// Writes the playlists, the archive file, the index and the checksums. `failed` has the videos

@@ -1,11 +1,13 @@
 //! What belongs to a library as a whole, as exports and backups store it.
 
-use std::collections::HashSet;
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use vs_wire::v1;
 
-use crate::node_keys::NodeKeys;
+/// The names of the tables whose rows have these types.
+pub const FOLDER_RULES: &str = "folder_rule";
+pub const PLAYLISTS: &str = "playlist";
+pub const REMOVED_SOURCES: &str = "removed_import";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct FolderViewers {
@@ -14,25 +16,17 @@ pub struct FolderViewers {
     pub owner: String,
     pub viewers: Vec<String>,
     pub set_at_ms: u64,
-    #[serde(flatten)]
-    pub more: NodeKeys,
 }
 
-impl From<v1::SavedFolderViewers> for FolderViewers {
-    fn from(
-        v1::SavedFolderViewers { folder, owner, viewers, set_at_ms, more_json }: v1::SavedFolderViewers,
-    ) -> Self {
-        Self { folder, owner, viewers, set_at_ms, more: NodeKeys::from_wire(&more_json) }
+impl FolderViewers {
+    /// Returns what tells it from the other rules of a library.
+    #[must_use]
+    pub fn key(&self) -> String {
+        format!("{}:{}", self.owner, self.folder)
     }
 }
 
-impl From<FolderViewers> for v1::SavedFolderViewers {
-    fn from(FolderViewers { folder, owner, viewers, set_at_ms, more }: FolderViewers) -> Self {
-        Self { folder, owner, viewers, set_at_ms, more_json: more.to_wire() }
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct SavedPlaylist {
     pub id: String,
     pub kind: Kind,
@@ -44,80 +38,34 @@ pub struct SavedPlaylist {
     pub created_at_ms: u64,
     pub changed_at_ms: u64,
     pub videos: Vec<String>,
-    #[serde(flatten)]
-    pub more: NodeKeys,
+    /// The folder that it was made of.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub folder: Option<String>,
+    /// Who may add to it besides its owner.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub contributors: Vec<String>,
+    /// The contributor of each video that one has added. The name is empty for an account that was removed.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub added_by: BTreeMap<String, String>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
+    #[default]
     Named,
     Favourites,
     WatchLater,
 }
 
 impl SavedPlaylist {
-    /// A personal playlist has another id in a new library.
+    /// Returns what tells it from the other playlists of a library. A personal one has another id in a new library.
     #[must_use]
-    pub fn is_same_list(&self, other: &Self) -> bool {
-        self.id == other.id
-            || (self.kind != Kind::Named && self.kind == other.kind && self.owner == other.owner)
-    }
-
-    /// Returns the playlist with the videos of an earlier state first, and then those that were added since. `None` if it
-    /// has them all.
-    #[must_use]
-    pub fn with_videos_of(&self, earlier: &Self) -> Option<Self> {
-        let known: HashSet<_> = earlier.videos.iter().collect();
-        let added = self.videos.iter().filter(|video| !known.contains(video));
-        let videos: Vec<_> = earlier.videos.iter().chain(added).cloned().collect();
-        (videos.len() > self.videos.len()).then(|| Self {
-            videos,
-            changed_at_ms: self.changed_at_ms + 1,
-            ..self.clone()
-        })
-    }
-}
-
-impl From<v1::SavedPlaylist> for SavedPlaylist {
-    fn from(playlist: v1::SavedPlaylist) -> Self {
-        Self {
-            kind: match playlist.kind() {
-                v1::PlaylistKind::Named => Kind::Named,
-                v1::PlaylistKind::Favourites => Kind::Favourites,
-                v1::PlaylistKind::WatchLater => Kind::WatchLater,
-            },
-            id: playlist.id,
-            name: playlist.name,
-            owner: playlist.owner,
-            viewers: playlist.viewers.map(|viewers| viewers.names),
-            source: playlist.source,
-            created_at_ms: playlist.created_at_ms,
-            changed_at_ms: playlist.changed_at_ms,
-            videos: playlist.videos,
-            more: NodeKeys::from_wire(&playlist.more_json),
-        }
-    }
-}
-
-impl From<SavedPlaylist> for v1::SavedPlaylist {
-    fn from(playlist: SavedPlaylist) -> Self {
-        let kind = match playlist.kind {
-            Kind::Named => v1::PlaylistKind::Named,
-            Kind::Favourites => v1::PlaylistKind::Favourites,
-            Kind::WatchLater => v1::PlaylistKind::WatchLater,
-        };
-        Self {
-            id: playlist.id,
-            kind: kind.into(),
-            name: playlist.name,
-            owner: playlist.owner,
-            viewers: playlist.viewers.map(|names| v1::Viewers { names }),
-            source: playlist.source,
-            created_at_ms: playlist.created_at_ms,
-            changed_at_ms: playlist.changed_at_ms,
-            videos: playlist.videos,
-            more_json: playlist.more.to_wire(),
+    pub fn key(&self) -> String {
+        match self.kind {
+            Kind::Named => self.id.clone(),
+            Kind::Favourites => format!("{}:favourites", self.owner),
+            Kind::WatchLater => format!("{}:watch-later", self.owner),
         }
     }
 }
@@ -129,4 +77,12 @@ pub struct RemovedSource {
     pub folder: String,
     pub owner: String,
     pub private: bool,
+}
+
+impl RemovedSource {
+    /// Returns what tells it from the other removed sources of a library.
+    #[must_use]
+    pub fn key(&self) -> String {
+        format!("{}:{}", self.owner, self.source)
+    }
 }

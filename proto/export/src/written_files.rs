@@ -106,6 +106,15 @@ pub enum Destination {
 }
 
 impl TakenPaths {
+    /// Keeps other files from a path.
+    pub fn reserve(&mut self, path: &Path) {
+        self.0.insert(lower_case(path));
+    }
+
+    pub fn release(&mut self, path: &Path) {
+        self.0.remove(&lower_case(path));
+    }
+
     /// Takes the first of endless paths that is free, or has these bytes already.
     pub async fn take(
         &mut self,

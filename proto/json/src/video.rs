@@ -74,6 +74,8 @@ keyed_row! {
         liking: FavouriteStats = FavouriteStats::new(video),
         #[serde(flatten)]
         date: DateOfVideo = DateOfVideo::new(video),
+        /// Whether a backup has it. One that has failed its last check does not count.
+        backed_up: bool = video.is_backed_up,
     }
 }
 
@@ -273,6 +275,10 @@ row! {
         marks: Vec<MarkRow> = detail.marks.iter().map(MarkRow::new).collect(),
         #[serde(flatten)]
         date: DateOfVideo = DateOfVideo::new(&video),
+        /// Whether a backup has it. One that has failed its last check does not count.
+        backed_up: bool = video.is_backed_up,
+        /// For operators: those backups, each by its name or else by its place.
+        backups: Vec<String> = video.backups.clone(),
     }
 }
 

@@ -20,6 +20,7 @@ pub mod v1 {
     include!("generated/vs.v1.rs");
 }
 
+mod backups;
 mod convert;
 mod dates;
 mod findings;

@@ -135,6 +135,16 @@ impl Access for AccessService {
         reply(self.revoke_token(&call, &request).await)
     }
 
+    async fn resume_links(
+        &self,
+        request: Request<v1::ResumeLinksRequest>,
+    ) -> Reply<v1::ListTokensResponse> {
+        let (call, request) = split(request)?;
+        reply(
+            self.resume_links(&call, &request).await.map(|items| v1::ListTokensResponse { items }),
+        )
+    }
+
     async fn set_viewers(
         &self,
         request: Request<v1::SetViewersRequest>,

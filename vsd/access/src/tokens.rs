@@ -9,6 +9,7 @@ use vs_core::{
     hash::Hash,
     id::AccountId,
     limit::ID_PREFIX_MIN,
+    text::counted,
     token::{Secret, Token},
 };
 use vs_library::folder::FolderPath;
@@ -77,7 +78,7 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
         Some(_) if token.revoked_ms.is_some() => "revoked",
         _ if matches!(token.grant, Grant::Join { used_by: Some(_), .. }) => "used",
         Some(_) => "expired",
-        None if is_suspended(view, token)? => "suspended",
+        None if token.is_suspended || is_suspended(view, token)? => "suspended",
         None => "valid",
     };
 
@@ -522,6 +523,38 @@ impl AccessService {
 
         change(&self.meta, &call.repeatable(), command, subject(&info), request.dry_run).await?;
         Ok(info)
+    }
+
+    /// Lets links play again that a restore has suspended, and returns them.
+    #[boxed]
+    pub(crate) async fn resume_links(
+        &self,
+        call: &Call,
+        request: &v1::ResumeLinksRequest,
+    ) -> Result<Vec<v1::TokenInfo>, Failure> {
+        let state = self.meta.read().await?;
+        let view = state.view();
+
+        let mut links = Vec::new();
+        for id in &request.ids {
+            links.push(find_token(&view, &call.caller, id)?);
+        }
+        if request.ids.is_empty() {
+            links = view.tokens()?;
+            links.retain(|link| may_manage(&call.caller, link));
+        }
+        links.retain(|link| link.is_suspended && link.is_open_link(wall_ms()));
+        if links.is_empty() {
+            return Ok(Vec::new());
+        }
+
+        let hashes = Vec::from_iter(links.iter().map(|link| link.hash));
+        let subject = format!("resume {}", counted(hashes.len(), "link"));
+        let resume = AccessCommand::LinksResume { hashes };
+        change(&self.meta, &call.repeatable(), resume, subject, request.dry_run).await?;
+
+        let resumed = links.into_iter().map(|link| TokenRecord { is_suspended: false, ..link });
+        resumed.map(|link| to_wire(&view, &link)).collect()
     }
 
     /// Ends the token that the caller has shown, if any. Its links stay.

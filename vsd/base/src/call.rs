@@ -4,18 +4,13 @@
 //! its [`Caller`] as an argument, and one that changes something takes the whole call.
 
 use std::{
-    collections::BTreeSet,
     net::IpAddr,
-    sync::{Arc, Mutex, OnceLock},
+    sync::{Arc, OnceLock},
 };
 
 use axum::http::uri::Authority;
-use vs_core::sync::lock;
 use vs_wire::v1::Consistency;
-use vsd_core_state::{
-    access::caller::Caller,
-    meta::table::{AuditTarget, ClientId, audit::AUDIT_TARGETS_MAX},
-};
+use vsd_core_state::{access::caller::Caller, meta::table::ClientId};
 
 /// The hint of a call that has failed because there is no quorum.
 pub const STALE_HINT: &str = "reads still work with --stale; see `vsctl help consistency`";
@@ -50,7 +45,6 @@ pub struct Call {
     /// What an HTTP request has chosen with `?stale=`. An RPC has this in its message.
     pub consistency: Consistency,
     subject: Arc<OnceLock<String>>,
-    targets: Arc<Mutex<BTreeSet<AuditTarget>>>,
 }
 
 /// A call of nobody, who may do nothing.
@@ -66,7 +60,6 @@ impl Default for Call {
             origin: CommandOrigin::Anonymous,
             consistency: Consistency::Linearizable,
             subject: Arc::default(),
-            targets: Arc::default(),
         }
     }
 }
@@ -87,18 +80,6 @@ impl Call {
     /// first subject counts.
     pub fn audit(&self, subject: impl Into<String>) {
         self.subject.get_or_init(|| subject.into());
-    }
-
-    /// Notes that the call changes an account, a group or a channel.
-    pub fn add_audit_target(&self, target: AuditTarget) {
-        let mut targets = lock(&self.targets);
-        if targets.len() < AUDIT_TARGETS_MAX {
-            targets.insert(target);
-        }
-    }
-
-    pub fn audit_targets(&self) -> BTreeSet<AuditTarget> {
-        lock(&self.targets).clone()
     }
 
     /// What the call changes, if anything.

@@ -19,7 +19,7 @@ use vsd_core_state::{
     meta::{
         ChannelCommand, Command, View,
         table::{
-            AccountRole, AuditTarget, ChannelRecord, Scope,
+            AccountRole, ChannelRecord, Scope,
             streams::{Schedule, StreamState},
         },
     },
@@ -106,7 +106,6 @@ impl LiveService {
     pub async fn due_stream(&self, call: &Call, name: &str) -> Result<VideoId, Failure> {
         let channel = find_own_channel(&self.hub.meta.read().await?.view(), &call.caller, name)?;
         call.audit(channel.id.to_string());
-        call.add_audit_target(AuditTarget::Channel(channel.id));
         self.hub.begin_in(&channel).await
     }
 

@@ -43,7 +43,7 @@ impl<'a> PendingEntry<'a> {
             subject: self.call.audit_subject().unwrap_or("").to_owned(),
             outcome: outcome.to_owned(),
             is_refusal,
-            targets: Some(self.call.audit_targets()),
+            targets: None,
         }))
     }
 

@@ -1,4 +1,4 @@
-//! The object that says whether a backup in a bucket is encrypted. It is the first that is written.
+//! The file that says whether a backup is encrypted. It is the first that is written.
 
 use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize, de::IgnoredAny};
@@ -20,6 +20,27 @@ pub struct BackupMarker {
 }
 
 impl BackupMarker {
+    /// `key_id` is `None` for a backup that is not encrypted.
+    #[must_use]
+    pub fn new(key_id: Option<String>) -> Self {
+        Self { format: FORMAT, key_id }
+    }
+
+    /// # Errors
+    /// When the marker of the backup at `place` is damaged.
+    pub fn parse(text: &[u8], place: &str) -> Result<Self, Failure> {
+        serde_json::from_slice(text).map_err(|error| {
+            Failure::new(ErrorCode::Integrity, format!("{place}/{BACKUP_MARKER_KEY} is damaged"))
+                .because(error)
+                .hint("delete it: a restore does not need it, and `backup create` writes it again")
+        })
+    }
+
+    #[must_use]
+    pub fn text(&self) -> String {
+        format!("{}\n", serde_json::json!(self))
+    }
+
     /// # Errors
     /// Unless this is the backup's key, or both are absent.
     pub fn check_key(&self, given_id: Option<&str>) -> Result<(), Failure> {
@@ -40,7 +61,7 @@ impl BackupMarker {
             ),
             (None, Some(_)) => refuse(
                 "the backup is not encrypted".to_owned(),
-                "omit the key, or use a different prefix",
+                "omit the key, or use a different place",
             ),
             _ => Ok(()),
         }
@@ -54,19 +75,12 @@ impl Bucket {
     pub fn backup_marker(&self) -> BoxFuture<'_, Result<Option<BackupMarker>, Failure>> {
         Box::pin(async move {
             match self.get_agreed(BACKUP_MARKER_KEY, None, SHORT_RETRY_TIMEOUT).await {
-                Ok(text) => serde_json::from_slice(&text).map_err(|error| {
-                    Failure::new(
-                        ErrorCode::Integrity,
-                        format!("{}/{BACKUP_MARKER_KEY} is damaged", self.spec.place),
-                    )
-                    .because(error)
-                    .hint("delete it: a restore does not need it, and `backup create` writes it again")
-                }),
+                Ok(text) => BackupMarker::parse(&text, &self.spec.place.to_string()).map(Some),
                 Err(StoreError::Missing) => {
                     let header = self.find(BACKUP_HEADER_KEY).await?;
-                    let is_plain =
-                        header.is_some_and(|text| serde_json::from_slice::<IgnoredAny>(&text).is_ok());
-                    Ok(is_plain.then_some(BackupMarker { format: FORMAT, key_id: None }))
+                    let is_plain = header
+                        .is_some_and(|text| serde_json::from_slice::<IgnoredAny>(&text).is_ok());
+                    Ok(is_plain.then_some(BackupMarker::new(None)))
                 }
                 Err(error) => Err(error.into()),
             }
@@ -74,7 +88,7 @@ impl Bucket {
     }
 
     pub async fn put_backup_marker(&self, key_id: Option<String>) -> Result<(), StoreError> {
-        let text = format!("{}\n", serde_json::json!(BackupMarker { format: FORMAT, key_id }));
+        let text = BackupMarker::new(key_id).text();
         retry(SHORT_RETRY_TIMEOUT, || put_checked(self, BACKUP_MARKER_KEY, text.clone().into()))
             .await
     }

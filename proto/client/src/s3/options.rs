@@ -30,9 +30,34 @@ pub struct StoreOptions {
     /// Trust the CA certificates in this PEM file
     #[arg(long, value_name = "FILE")]
     ca_file: Option<PathBuf>,
+    /// The CA certificates that a library has for the store.
+    #[arg(skip)]
+    known_authorities_pem: String,
+    /// Credentials that the user has typed.
+    #[arg(skip)]
+    typed_credentials: Option<Credentials>,
 }
 
 impl StoreOptions {
+    /// Takes what was not given from the target of a nightly backup.
+    pub fn fill_from(&mut self, bucket: &v1::BucketInfo, authorities_pem: &str) {
+        if !bucket.url.is_empty() {
+            self.url.get_or_insert_with(|| bucket.url.clone());
+        }
+        self.region.get_or_insert_with(|| bucket.region.clone());
+        authorities_pem.clone_into(&mut self.known_authorities_pem);
+    }
+
+    /// Whether a file or the environment has credentials.
+    #[must_use]
+    pub fn has_credentials(&self) -> bool {
+        self.credentials_file.is_some() || Credentials::from_environment("").is_ok()
+    }
+
+    pub fn set_credentials(&mut self, credentials: Credentials) {
+        self.typed_credentials = Some(credentials);
+    }
+
     /// As they are typed. A hint without them would send the next command to AWS.
     pub fn arguments(&self) -> impl Iterator<Item = String> {
         let options = [
@@ -84,12 +109,13 @@ impl StoreOptions {
                 .as_deref()
                 .map(read_short_text)
                 .transpose()?
-                .unwrap_or_default(),
+                .unwrap_or_else(|| self.known_authorities_pem.clone()),
             asks_server_to_encrypt,
         };
-        let credentials = match &self.credentials_file {
-            Some(path) => Credentials::from_file(path)?,
-            None => Credentials::from_environment("this command")?,
+        let credentials = match (&self.credentials_file, &self.typed_credentials) {
+            (Some(path), _) => Credentials::from_file(path)?,
+            (None, Some(typed)) => typed.clone(),
+            (None, None) => Credentials::from_environment("this command")?,
         };
         Bucket::new(&spec, credentials)
     }

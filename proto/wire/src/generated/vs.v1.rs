@@ -1787,6 +1787,12 @@ pub struct Video {
     /// In the response to a change: the video was like that already.
     #[prost(bool, tag = "50")]
     pub is_unchanged: bool,
+    /// Whether a backup has its present file. One that has failed its last check does not count. False for a guest.
+    #[prost(bool, tag = "51")]
+    pub is_backed_up: bool,
+    /// For operators: those backups, each by its name or else by its place.
+    #[prost(string, repeated, tag = "52")]
+    pub backups: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// A cue or a chapter that a search has found.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4540,7 +4546,7 @@ pub struct TokenInfo {
     /// api, session, app, invitation, join or link.
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
-    /// valid, expired, revoked or used. A link is suspended while its account may not share its video.
+    /// valid, expired, revoked or used. A link is suspended while its account may not share its video, and after a restore.
     #[prost(string, tag = "3")]
     pub state: ::prost::alloc::string::String,
     #[prost(string, tag = "4")]
@@ -4586,6 +4592,14 @@ pub struct ListTokensResponse {
     /// The caller's; for admins, everybody's.
     #[prost(message, repeated, tag = "1")]
     pub items: ::prost::alloc::vec::Vec<TokenInfo>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ResumeLinksRequest {
+    /// Unique prefixes. None stands for all suspended links that the caller may revoke.
+    #[prost(string, repeated, tag = "1")]
+    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(bool, tag = "2")]
+    pub dry_run: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RevokeTokenRequest {
@@ -5261,6 +5275,28 @@ pub mod access_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "RevokeToken"));
             self.inner.unary(req, path, codec).await
         }
+        /// Lets links play again that a restore has suspended, and returns them.
+        pub async fn resume_links(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ResumeLinksRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListTokensResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/ResumeLinks");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "ResumeLinks"));
+            self.inner.unary(req, path, codec).await
+        }
         pub async fn set_viewers(
             &mut self,
             request: impl tonic::IntoRequest<super::SetViewersRequest>,
@@ -5505,6 +5541,14 @@ pub mod access_server {
             &self,
             request: tonic::Request<super::RevokeTokenRequest>,
         ) -> std::result::Result<tonic::Response<super::TokenInfo>, tonic::Status>;
+        /// Lets links play again that a restore has suspended, and returns them.
+        async fn resume_links(
+            &self,
+            request: tonic::Request<super::ResumeLinksRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListTokensResponse>,
+            tonic::Status,
+        >;
         async fn set_viewers(
             &self,
             request: tonic::Request<super::SetViewersRequest>,
@@ -6368,6 +6412,51 @@ pub mod access_server {
                     };
                     Box::pin(fut)
                 }
+                "/vs.v1.Access/ResumeLinks" => {
+                    #[allow(non_camel_case_types)]
+                    struct ResumeLinksSvc<T: Access>(pub Arc<T>);
+                    impl<
+                        T: Access,
+                    > tonic::server::UnaryService<super::ResumeLinksRequest>
+                    for ResumeLinksSvc<T> {
+                        type Response = super::ListTokensResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ResumeLinksRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Access>::resume_links(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ResumeLinksSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 "/vs.v1.Access/SetViewers" => {
                     #[allow(non_camel_case_types)]
                     struct SetViewersSvc<T: Access>(pub Arc<T>);
@@ -6937,10 +7026,18 @@ pub struct TierPlan {
     pub brought_back: ::core::option::Option<TierAmount>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListBackupSchedulesRequest {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BackupSchedules {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<BackupSchedule>,
+}
+/// Asks for the first target. Without one, the response is empty.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetBackupScheduleRequest {}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SetBackupScheduleRequest {
-    /// Absent to turn the nightly backup off.
+    /// Absent to turn a nightly backup off.
     #[prost(message, optional, tag = "1")]
     pub bucket: ::core::option::Option<BucketSettings>,
     /// In UTC.
@@ -6954,6 +7051,9 @@ pub struct SetBackupScheduleRequest {
     /// The folder may get a new backup, although this library had one there.
     #[prost(bool, tag = "5")]
     pub is_new: bool,
+    /// By default a new target is named after its folder or bucket. To turn one off, it is needed if there are several.
+    #[prost(string, tag = "6")]
+    pub name: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BackupSchedule {
@@ -6979,6 +7079,11 @@ pub struct BackupSchedule {
     /// No run has succeeded since the library was recovered. The backup has to be claimed first.
     #[prost(bool, tag = "8")]
     pub is_paused: bool,
+    #[prost(string, tag = "9")]
+    pub name: ::prost::alloc::string::String,
+    /// The CA certificates that its bucket is trusted by. Empty for those of the machine.
+    #[prost(string, tag = "10")]
+    pub authorities_pem: ::prost::alloc::string::String,
 }
 /// Generated client implementations.
 pub mod tiers_client {
@@ -7259,6 +7364,31 @@ pub mod tiers_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "PlanTiers"));
             self.inner.unary(req, path, codec).await
         }
+        /// The targets of nightly backups.
+        pub async fn list_backup_schedules(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListBackupSchedulesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::BackupSchedules>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Tiers/ListBackupSchedules",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Tiers", "ListBackupSchedules"));
+            self.inner.unary(req, path, codec).await
+        }
         pub async fn get_backup_schedule(
             &mut self,
             request: impl tonic::IntoRequest<super::GetBackupScheduleRequest>,
@@ -7280,6 +7410,7 @@ pub mod tiers_client {
                 .insert(GrpcMethod::new("vs.v1.Tiers", "GetBackupSchedule"));
             self.inner.unary(req, path, codec).await
         }
+        /// Adds a target, updates the one at the same place, or turns one off.
         pub async fn set_backup_schedule(
             &mut self,
             request: impl tonic::IntoRequest<super::SetBackupScheduleRequest>,
@@ -7364,10 +7495,16 @@ pub mod tiers_server {
             &self,
             request: tonic::Request<super::PlanTiersRequest>,
         ) -> std::result::Result<tonic::Response<super::TierPlan>, tonic::Status>;
+        /// The targets of nightly backups.
+        async fn list_backup_schedules(
+            &self,
+            request: tonic::Request<super::ListBackupSchedulesRequest>,
+        ) -> std::result::Result<tonic::Response<super::BackupSchedules>, tonic::Status>;
         async fn get_backup_schedule(
             &self,
             request: tonic::Request<super::GetBackupScheduleRequest>,
         ) -> std::result::Result<tonic::Response<super::BackupSchedule>, tonic::Status>;
+        /// Adds a target, updates the one at the same place, or turns one off.
         async fn set_backup_schedule(
             &self,
             request: tonic::Request<super::SetBackupScheduleRequest>,
@@ -7881,6 +8018,51 @@ pub mod tiers_server {
                     };
                     Box::pin(fut)
                 }
+                "/vs.v1.Tiers/ListBackupSchedules" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListBackupSchedulesSvc<T: Tiers>(pub Arc<T>);
+                    impl<
+                        T: Tiers,
+                    > tonic::server::UnaryService<super::ListBackupSchedulesRequest>
+                    for ListBackupSchedulesSvc<T> {
+                        type Response = super::BackupSchedules;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListBackupSchedulesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tiers>::list_backup_schedules(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListBackupSchedulesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 "/vs.v1.Tiers/GetBackupSchedule" => {
                     #[allow(non_camel_case_types)]
                     struct GetBackupScheduleSvc<T: Tiers>(pub Arc<T>);
@@ -8068,6 +8250,26 @@ pub struct StatusResponse {
     /// The problems among `notes`, in the same order.
     #[prost(message, repeated, tag = "19")]
     pub problems: ::prost::alloc::vec::Vec<Problem>,
+    /// For operators: the backups that are in use, the most recent first.
+    #[prost(message, repeated, tag = "20")]
+    pub backups: ::prost::alloc::vec::Vec<BackupStatus>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BackupStatus {
+    /// The name of its target, or else its place.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub place: ::prost::alloc::string::String,
+    /// When its last run began. 0 until one has ended.
+    #[prost(uint64, tag = "3")]
+    pub run_at_ms: u64,
+    /// How many videos outside the trash it does not have. Absent if that is not known.
+    #[prost(uint64, optional, tag = "4")]
+    pub missing_videos: ::core::option::Option<u64>,
+    /// Whether its last check has found damage.
+    #[prost(bool, tag = "5")]
+    pub is_damaged: bool,
 }
 /// One thing that is wrong with the cluster.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -13742,308 +13944,121 @@ pub mod library_server {
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SavedAccount {
+pub struct ListChangesRequest {
+    /// Empty to list all videos.
     #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// The role, followed by ` (limited)` for a limited account. If an earlier client has dropped `only`, the account is thus restored
-    /// with access to no folders.
+    pub checkpoint: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
-    pub role: ::prost::alloc::string::String,
-    /// Argon2id, in the PHC string format.
-    #[prost(string, optional, tag = "3")]
-    pub password_hash: ::core::option::Option<::prost::alloc::string::String>,
-    #[prost(uint64, optional, tag = "4")]
-    pub quota_bytes: ::core::option::Option<u64>,
+    pub page_token: ::prost::alloc::string::String,
+    #[prost(enumeration = "Consistency", tag = "3")]
+    pub consistency: i32,
+}
+/// All but `items` and `next_page_token` count on the first page only.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct VideoChanges {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<ChangedVideo>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+    #[prost(enumeration = "ChangeScope", tag = "3")]
+    pub scope: i32,
+    /// Where the library stands now.
+    #[prost(string, tag = "4")]
+    pub checkpoint: ::prost::alloc::string::String,
+    /// The log position of that checkpoint. 0 without one.
     #[prost(uint64, tag = "5")]
-    pub created_at_ms: u64,
-    /// The OpenID provider. Like `subject`, it is empty unless the account was created by single sign-on.
-    #[prost(string, tag = "6")]
-    pub issuer: ::prost::alloc::string::String,
-    #[prost(string, tag = "7")]
-    pub subject: ::prost::alloc::string::String,
-    #[prost(string, tag = "8")]
-    pub display_name: ::prost::alloc::string::String,
-    #[prost(string, repeated, tag = "9")]
-    pub only: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(string, tag = "10")]
-    pub more_json: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SavedGroup {
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    #[prost(string, repeated, tag = "2")]
-    pub members: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(uint64, tag = "3")]
-    pub created_at_ms: u64,
-    #[prost(string, tag = "4")]
-    pub more_json: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SavedLink {
-    #[prost(bytes = "vec", tag = "1")]
-    pub secret_sha256: ::prost::alloc::vec::Vec<u8>,
-    #[prost(string, tag = "2")]
-    pub account: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub video: ::prost::alloc::string::String,
-    #[prost(bool, tag = "4")]
-    pub download: bool,
-    #[prost(string, tag = "5")]
-    pub label: ::prost::alloc::string::String,
+    pub position: u64,
+    /// By the clock of the server.
     #[prost(uint64, tag = "6")]
-    pub created_at_ms: u64,
-    #[prost(uint64, optional, tag = "7")]
-    pub expires_at_ms: ::core::option::Option<u64>,
-    /// One of `folder`, `channel` and `playlist` can be in place of `video`.
-    #[prost(string, tag = "8")]
-    pub folder: ::prost::alloc::string::String,
-    #[prost(string, tag = "9")]
-    pub channel: ::prost::alloc::string::String,
-    #[prost(string, repeated, tag = "10")]
-    pub frame_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(string, tag = "11")]
-    pub playlist: ::prost::alloc::string::String,
-    #[prost(string, tag = "12")]
-    pub more_json: ::prost::alloc::string::String,
+    pub listed_at_ms: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SavedChannel {
+pub struct ChangedVideo {
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
+    /// Empty for one that is purged.
     #[prost(string, tag = "2")]
-    pub name: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub description: ::prost::alloc::string::String,
-    #[prost(string, tag = "4")]
-    pub folder: ::prost::alloc::string::String,
-    /// Empty if it was added while the library had no accounts.
-    #[prost(string, tag = "5")]
-    pub owner: ::prost::alloc::string::String,
-    #[prost(bool, tag = "6")]
-    pub private: bool,
-    #[prost(bytes = "vec", tag = "7")]
-    pub key_sha256: ::prost::alloc::vec::Vec<u8>,
-    #[prost(uint64, optional, tag = "8")]
-    pub grace_ms: ::core::option::Option<u64>,
-    #[prost(uint64, tag = "9")]
-    pub created_at_ms: u64,
-    #[prost(string, tag = "10")]
-    pub last_recording: ::prost::alloc::string::String,
-    /// everyone, accounts or off.
-    #[prost(string, tag = "11")]
-    pub chat: ::prost::alloc::string::String,
-    #[prost(string, tag = "12")]
-    pub more_json: ::prost::alloc::string::String,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SaveChannelsRequest {}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct SavedChannels {
-    #[prost(message, repeated, tag = "1")]
-    pub items: ::prost::alloc::vec::Vec<SavedChannel>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct RestoreChannelsRequest {
-    /// At most 1,000.
-    #[prost(message, repeated, tag = "1")]
-    pub items: ::prost::alloc::vec::Vec<SavedChannel>,
-    #[prost(bool, tag = "2")]
-    pub dry_run: bool,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RestoreChannelsResponse {
-    /// The names of the channels that were added.
-    #[prost(string, repeated, tag = "1")]
-    pub added: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// One sentence for each channel that cannot be added.
-    #[prost(string, repeated, tag = "2")]
-    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SavedPlaylist {
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    #[prost(enumeration = "PlaylistKind", tag = "2")]
-    pub kind: i32,
-    #[prost(string, tag = "3")]
-    pub name: ::prost::alloc::string::String,
-    /// `admin` if the library has no accounts, or has removed this one.
-    #[prost(string, tag = "4")]
-    pub owner: ::prost::alloc::string::String,
-    /// Absent: every account.
-    #[prost(message, optional, tag = "5")]
-    pub viewers: ::core::option::Option<Viewers>,
-    #[prost(string, optional, tag = "6")]
-    pub source: ::core::option::Option<::prost::alloc::string::String>,
+    pub title: ::prost::alloc::string::String,
+    #[prost(enumeration = "ChangedState", tag = "3")]
+    pub state: i32,
+    /// Changes with anything that a backup or an export has of it.
+    #[prost(uint64, tag = "4")]
+    pub fingerprint: u64,
+    /// The log position of its last edit.
+    #[prost(uint64, tag = "5")]
+    pub edited: u64,
+    /// Sorts the videos from the oldest to the newest.
+    #[prost(uint64, tag = "6")]
+    pub listed_index: u64,
     #[prost(uint64, tag = "7")]
     pub created_at_ms: u64,
-    #[prost(uint64, tag = "8")]
-    pub changed_at_ms: u64,
-    #[prost(string, repeated, tag = "9")]
-    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(string, tag = "10")]
-    pub more_json: ::prost::alloc::string::String,
 }
+/// The library that something was saved from.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SavePlaylistsRequest {
-    #[prost(string, tag = "1")]
-    pub page_token: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct SavedPlaylists {
-    #[prost(message, repeated, tag = "1")]
-    pub items: ::prost::alloc::vec::Vec<SavedPlaylist>,
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RestorePlaylistRequest {
-    #[prost(message, optional, tag = "1")]
-    pub playlist: ::core::option::Option<SavedPlaylist>,
-    #[prost(bool, tag = "2")]
-    pub dry_run: bool,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RestorePlaylistResponse {
-    #[prost(bool, tag = "1")]
-    pub is_changed: bool,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct RestoreSourcesRequest {
-    /// At most 1,000. Only `source`, `folder`, `owner` and `private` count.
-    #[prost(message, repeated, tag = "1")]
-    pub items: ::prost::alloc::vec::Vec<VideoSource>,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RestoreSourcesResponse {}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct RestoreNotifiersRequest {
-    /// The kind of each notifier by its name: ntfy, mail or heartbeat. At most 32.
-    #[prost(map = "string, string", tag = "1")]
-    pub kinds: ::std::collections::HashMap<
-        ::prost::alloc::string::String,
-        ::prost::alloc::string::String,
-    >,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RestoreNotifiersResponse {}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SavedFolderViewers {
-    #[prost(string, tag = "1")]
-    pub folder: ::prost::alloc::string::String,
-    /// The uploader whose videos alone it covers; empty for all videos.
-    #[prost(string, tag = "2")]
-    pub owner: ::prost::alloc::string::String,
-    #[prost(string, repeated, tag = "3")]
-    pub viewers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(uint64, tag = "4")]
-    pub set_at_ms: u64,
-    #[prost(string, tag = "5")]
-    pub more_json: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SaveAccessRequest {
-    #[prost(string, tag = "1")]
-    pub page_token: ::prost::alloc::string::String,
-    /// Without this, links to folders are left out.
-    #[prost(bool, tag = "2")]
-    pub with_folder_links: bool,
-    #[prost(bool, tag = "3")]
-    pub with_channel_links: bool,
-    #[prost(bool, tag = "4")]
-    pub with_playlist_links: bool,
-    /// Without this, links to playlists that others have added to are left out, since they would come back wider.
-    #[prost(bool, tag = "5")]
-    pub keeps_more_json: bool,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct SaveAccessResponse {
-    /// On the first page only.
-    #[prost(message, repeated, tag = "1")]
-    pub accounts: ::prost::alloc::vec::Vec<SavedAccount>,
-    #[prost(message, repeated, tag = "2")]
-    pub links: ::prost::alloc::vec::Vec<SavedLink>,
-    #[prost(string, tag = "3")]
-    pub next_page_token: ::prost::alloc::string::String,
-    /// By the clock of the server.
-    #[prost(uint64, tag = "4")]
-    pub saved_at_ms: u64,
-    /// On the first page only.
-    #[prost(message, repeated, tag = "5")]
-    pub folders: ::prost::alloc::vec::Vec<SavedFolderViewers>,
-    /// On the first page only.
-    #[prost(message, repeated, tag = "6")]
-    pub groups: ::prost::alloc::vec::Vec<SavedGroup>,
-    /// The ids of all tokens, log-ins and links that have not ended. On the first page only.
-    #[prost(message, optional, tag = "7")]
-    pub open_tokens: ::core::option::Option<IdList>,
-    /// What the recoveries of this library may have lost.
-    #[prost(message, optional, tag = "8")]
-    pub lost_periods: ::core::option::Option<LostPeriods>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct LostPeriods {
-    #[prost(message, repeated, tag = "1")]
-    pub items: ::prost::alloc::vec::Vec<LostPeriod>,
-}
-/// The wall times between the last change that a recovery has kept and the recovery itself.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct LostPeriod {
-    #[prost(uint64, tag = "1")]
-    pub after_ms: u64,
-    #[prost(uint64, tag = "2")]
-    pub recovered_ms: u64,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct RestoreAccessRequest {
-    /// The library that they were saved from, and when.
+pub struct BackupSource {
     #[prost(string, tag = "1")]
     pub cluster_id: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "2")]
+    #[prost(string, tag = "2")]
+    pub checkpoint: ::prost::alloc::string::String,
+    /// When its rows were saved, by the clock of the server. 0 if the last run saved none.
+    #[prost(uint64, tag = "3")]
     pub saved_at_ms: u64,
-    /// At most 1,000 of each. The account of a link comes no later than the link.
-    #[prost(message, repeated, tag = "3")]
-    pub accounts: ::prost::alloc::vec::Vec<SavedAccount>,
-    #[prost(message, repeated, tag = "4")]
-    pub links: ::prost::alloc::vec::Vec<SavedLink>,
-    /// Names of accounts to add although this library has had them.
-    #[prost(string, repeated, tag = "5")]
-    pub removed_accounts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Nothing of this backup follows.
+    /// The next two count only if the checkpoints of both sides have no common history.
+    #[prost(uint64, tag = "4")]
+    pub incarnation: u64,
+    /// Whether the library has not heard of the backup's last run, because it was recovered from an earlier state.
+    #[prost(bool, tag = "5")]
+    pub is_ahead: bool,
+    /// Whether a later run has saved no rows. Links may have been revoked since, and channels may have other keys.
     #[prost(bool, tag = "6")]
-    pub is_last: bool,
-    #[prost(bool, tag = "7")]
-    pub dry_run: bool,
-    /// The viewers of folders, which are sent together with the accounts.
-    #[prost(message, repeated, tag = "8")]
-    pub folders: ::prost::alloc::vec::Vec<SavedFolderViewers>,
-    /// The groups, which are sent together with the accounts; at most 2,000.
-    #[prost(message, repeated, tag = "9")]
-    pub groups: ::prost::alloc::vec::Vec<SavedGroup>,
+    pub is_outdated: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct JudgeVideosRequest {
+    #[prost(message, optional, tag = "1")]
+    pub source: ::core::option::Option<BackupSource>,
+    /// At most 1,000.
+    #[prost(message, repeated, tag = "2")]
+    pub videos: ::prost::alloc::vec::Vec<SavedVideo>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RestoreAccessResponse {
+pub struct SavedVideo {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// As in ChangedVideo.
+    #[prost(uint64, tag = "2")]
+    pub edited: u64,
+    /// Whether it had left the backup's library.
+    #[prost(bool, tag = "3")]
+    pub is_removed: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct JudgedVideos {
+    /// In the order of the request.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<JudgedVideo>,
+    /// Whether the backup may have changes that the library has lost in a recovery.
+    #[prost(bool, tag = "2")]
+    pub has_lost_changes: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct JudgedVideo {
+    #[prost(enumeration = "VideoVerdict", tag = "1")]
+    pub verdict: i32,
+    /// For a video that the library has: whether it may have been removed before, so that a restore gives it no viewers.
+    #[prost(bool, tag = "2")]
+    pub stays_closed: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CloseVideoRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CloseVideoResponse {
+    /// What was closed, each in a sentence.
     #[prost(string, repeated, tag = "1")]
-    pub accounts_added: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The library has accounts with these names, which stay as they are.
-    #[prost(string, repeated, tag = "2")]
-    pub accounts_present: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The names of the backup's accounts that had been removed from this library.
-    #[prost(string, repeated, tag = "3")]
-    pub accounts_removed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(uint64, tag = "4")]
-    pub links_added: u64,
-    #[prost(uint64, tag = "5")]
-    pub folders_added: u64,
-    #[prost(uint64, tag = "6")]
-    pub groups_added: u64,
-    /// Accounts of `accounts_present` that have got the limit which they had in the backup.
-    #[prost(string, repeated, tag = "7")]
-    pub accounts_limited: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Groups that have lost the members whom a recovery had brought back.
-    #[prost(string, repeated, tag = "8")]
-    pub groups_narrowed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    pub notices: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RestoreVideoDetailsRequest {
@@ -14099,39 +14114,83 @@ pub struct RestoreVideoDetailsResponse {
     pub missing_accounts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SaveWatchingRequest {
-    /// In a library without accounts, `admin`.
+pub struct SavedRow {
+    /// Unique within its table.
     #[prost(string, tag = "1")]
-    pub account: ::prost::alloc::string::String,
-    /// The last video of the page before.
+    pub key: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub value_json: ::prost::alloc::string::String,
+    /// The log position of its last change. 0 if it has none.
+    #[prost(uint64, tag = "3")]
+    pub edited: u64,
+    /// What people call it, if they can restore it alone. A backup keeps the earlier values of such rows.
+    #[prost(string, tag = "4")]
+    pub name: ::prost::alloc::string::String,
+    /// The video that it belongs to, if it is deleted with one. A backup keeps it for as long as it has that video.
+    #[prost(string, tag = "5")]
+    pub video: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SaveRowsRequest {
+    #[prost(string, tag = "1")]
+    pub table: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
     pub page_token: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
-pub struct SavedWatching {
-    #[prost(string, tag = "1")]
-    pub account: ::prost::alloc::string::String,
-    #[prost(message, optional, tag = "2")]
-    pub languages: ::core::option::Option<Languages>,
-    /// At most 1,000. The last page has none.
+pub struct SavedRows {
+    #[prost(message, repeated, tag = "1")]
+    pub rows: ::prost::alloc::vec::Vec<SavedRow>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+    /// The ids of the table's tombstones, on its last page.
+    #[prost(string, repeated, tag = "3")]
+    pub tombstones: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RestoreRowsRequest {
+    #[prost(message, optional, tag = "1")]
+    pub source: ::core::option::Option<BackupSource>,
+    /// Empty to note that the whole backup was restored, so that repeating the restore closes nothing again.
+    #[prost(string, tag = "2")]
+    pub table: ::prost::alloc::string::String,
+    /// At most 1,000.
     #[prost(message, repeated, tag = "3")]
-    pub positions: ::prost::alloc::vec::Vec<SavedPosition>,
+    pub rows: ::prost::alloc::vec::Vec<SavedRow>,
+    /// Sent once, before the rows, for a table with tombstones that the backup has completely.
     #[prost(message, optional, tag = "4")]
-    pub skips: ::core::option::Option<Skips>,
+    pub whole: ::core::option::Option<WholeTable>,
+    /// The keys of the rows that the user has named. They come back even if they were deleted.
+    #[prost(string, repeated, tag = "5")]
+    pub named_keys: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Without this, a named row that would give somebody access is refused as not confirmed.
+    #[prost(bool, tag = "6")]
+    pub may_widen: bool,
+    #[prost(bool, tag = "7")]
+    pub dry_run: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SavedPosition {
-    #[prost(string, tag = "1")]
-    pub video: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "2")]
-    pub position_ms: u64,
-    #[prost(bool, tag = "3")]
-    pub watched: bool,
-    #[prost(uint64, tag = "4")]
-    pub at_ms: u64,
+pub struct WholeTable {
+    #[prost(string, repeated, tag = "1")]
+    pub keys: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "2")]
+    pub tombstones: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RestoreWatchingResponse {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RestoreRowsResponse {
+    /// How many rows were added, or have got the details of the backup.
+    #[prost(uint64, tag = "1")]
+    pub restored: u64,
+    /// What was removed or narrowed, each in words such as `the account ben`.
+    #[prost(string, repeated, tag = "2")]
+    pub closed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// One sentence for each difference that was left, with its remedy.
+    #[prost(string, repeated, tag = "3")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// One sentence for each row that the library has refused.
+    #[prost(string, repeated, tag = "4")]
+    pub failures: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CheckBackupPositionRequest {
     /// As in KnownBackup.
@@ -14145,10 +14204,7 @@ pub struct CheckBackupPositionRequest {
     pub dry_run: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListBackupsRequest {
-    #[prost(bool, tag = "1")]
-    pub with_edited_videos: bool,
-}
+pub struct ListBackupsRequest {}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct BackupList {
     #[prost(message, repeated, tag = "1")]
@@ -14162,9 +14218,27 @@ pub struct BackupList {
     /// When the last backup to any place was completed; 0 if none was.
     #[prost(uint64, tag = "4")]
     pub completed_at_ms: u64,
-    /// The videos that were edited since the last recovery. Absent unless they are asked for, and all are known.
-    #[prost(message, optional, tag = "5")]
-    pub edited_videos: ::core::option::Option<IdList>,
+    /// In the order in which they are restored.
+    #[prost(message, repeated, tag = "6")]
+    pub tables: ::prost::alloc::vec::Vec<BackupTable>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BackupTable {
+    /// What one row is called, with `_` between words.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// Whether it is restored after the videos, since its rows refer to them.
+    #[prost(bool, tag = "2")]
+    pub follows_videos: bool,
+    /// Whether only a library with accounts can restore it.
+    #[prost(bool, tag = "3")]
+    pub needs_accounts: bool,
+    /// Whether a backup keeps its deleted rows until it is pruned.
+    #[prost(bool, tag = "4")]
+    pub keeps_deleted: bool,
+    /// Whether a restore merges its deletions too.
+    #[prost(bool, tag = "5")]
+    pub has_tombstones: bool,
 }
 /// All times are by the clock of the machine that made the backup, and 0 stands for never.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -14190,88 +14264,179 @@ pub struct KnownBackup {
     /// Whether it may be, because its disk or one of the library is not identified.
     #[prost(bool, tag = "7")]
     pub is_disk_unknown: bool,
+    /// Absent if the videos that it has are not known.
+    #[prost(message, optional, tag = "8")]
+    pub coverage: ::core::option::Option<BackupCoverage>,
+    #[prost(enumeration = "BackupEncryption", tag = "9")]
+    pub encryption: i32,
+}
+/// A backup has the videos that were outside the trash at this position, with these exceptions.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BackupCoverage {
+    #[prost(uint64, tag = "1")]
+    pub position: u64,
+    /// The videos that the run could not copy.
+    #[prost(string, repeated, tag = "2")]
+    pub missing: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The videos in the trash that it has from earlier runs.
+    #[prost(string, repeated, tag = "3")]
+    pub trashed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct NoteBackupResponse {}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct IdList {
-    #[prost(string, repeated, tag = "1")]
-    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ChangeScope {
+    /// All videos are listed, and no earlier fingerprint counts: the library's history does not continue the checkpoint.
+    Unspecified = 0,
+    /// All videos are listed, since any of them may have other viewers now. Their fingerprints tell which have.
+    All = 1,
+    /// Only the videos that have changed are listed.
+    Changed = 2,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RestoreFolderViewersRequest {
-    #[prost(message, optional, tag = "1")]
-    pub rule: ::core::option::Option<SavedFolderViewers>,
-    /// Without this, a rule with a viewer whom the present one does not have is refused as not confirmed.
-    #[prost(bool, tag = "2")]
-    pub may_widen: bool,
-    #[prost(bool, tag = "3")]
-    pub dry_run: bool,
+impl ChangeScope {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "CHANGE_SCOPE_UNSPECIFIED",
+            Self::All => "CHANGE_SCOPE_ALL",
+            Self::Changed => "CHANGE_SCOPE_CHANGED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "CHANGE_SCOPE_UNSPECIFIED" => Some(Self::Unspecified),
+            "CHANGE_SCOPE_ALL" => Some(Self::All),
+            "CHANGE_SCOPE_CHANGED" => Some(Self::Changed),
+            _ => None,
+        }
+    }
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RestoreFolderViewersResponse {}
-/// All that a library had when its backup was made. A list that is absent is not known, and so proves nothing.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct CloseAgainRequest {
-    #[prost(string, tag = "1")]
-    pub cluster_id: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "2")]
-    pub saved_at_ms: u64,
-    #[prost(message, repeated, tag = "3")]
-    pub accounts: ::prost::alloc::vec::Vec<SavedAccount>,
-    /// The ids of the open links. Those to single videos are complete in the backups of every release.
-    #[prost(string, repeated, tag = "4")]
-    pub links: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(message, optional, tag = "5")]
-    pub open_tokens: ::core::option::Option<IdList>,
-    /// By name.
-    #[prost(message, optional, tag = "6")]
-    pub groups: ::core::option::Option<IdList>,
-    #[prost(message, optional, tag = "7")]
-    pub channels: ::core::option::Option<IdList>,
-    #[prost(message, optional, tag = "8")]
-    pub playlists: ::core::option::Option<IdList>,
-    #[prost(message, repeated, tag = "9")]
-    pub folders: ::prost::alloc::vec::Vec<SavedFolderViewers>,
-    /// The names of removed accounts that the admin wants to keep.
-    #[prost(string, repeated, tag = "10")]
-    pub kept_accounts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(bool, tag = "11")]
-    pub dry_run: bool,
-    /// What was made in these periods may be missing from the backup, although nobody has removed it.
-    #[prost(message, repeated, tag = "12")]
-    pub lost_periods: ::prost::alloc::vec::Vec<LostPeriod>,
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ChangedState {
+    Unspecified = 0,
+    Stored = 1,
+    /// Its stream is live.
+    Live = 2,
+    /// It is being uploaded, or is a stream of which nothing was recorded.
+    Empty = 3,
+    Trashed = 4,
+    Purged = 5,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CloseAgainResponse {
-    /// What was closed, each in words such as `the account ben`.
-    #[prost(string, repeated, tag = "1")]
-    pub closed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// One sentence for each difference that was left, with its remedy.
-    #[prost(string, repeated, tag = "2")]
-    pub conflicts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Nothing was compared, because the backup is not known to be later than the recovered state.
-    #[prost(bool, tag = "3")]
-    pub is_unproved: bool,
+impl ChangedState {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "CHANGED_STATE_UNSPECIFIED",
+            Self::Stored => "CHANGED_STATE_STORED",
+            Self::Live => "CHANGED_STATE_LIVE",
+            Self::Empty => "CHANGED_STATE_EMPTY",
+            Self::Trashed => "CHANGED_STATE_TRASHED",
+            Self::Purged => "CHANGED_STATE_PURGED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "CHANGED_STATE_UNSPECIFIED" => Some(Self::Unspecified),
+            "CHANGED_STATE_STORED" => Some(Self::Stored),
+            "CHANGED_STATE_LIVE" => Some(Self::Live),
+            "CHANGED_STATE_EMPTY" => Some(Self::Empty),
+            "CHANGED_STATE_TRASHED" => Some(Self::Trashed),
+            "CHANGED_STATE_PURGED" => Some(Self::Purged),
+            _ => None,
+        }
+    }
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SaveRowsRequest {
-    #[prost(string, tag = "1")]
-    pub page_token: ::prost::alloc::string::String,
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum VideoVerdict {
+    /// The backup has nothing new.
+    Unspecified = 0,
+    /// It gets the details of the backup, as far as that lets nobody new see it.
+    Update = 1,
+    /// It keeps its details, and is hidden from those who did not see it in the backup.
+    Narrow = 2,
+    /// The library has it, although the backup's library had removed it.
+    Back = 3,
+    /// The library has never had it.
+    Add = 4,
+    /// The library may have removed it, so it comes back private.
+    AddClosed = 5,
+    /// The library has removed it.
+    Removed = 6,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SavedRows {
-    /// At most 1,000.
-    #[prost(string, repeated, tag = "1")]
-    pub rows_json: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
+impl VideoVerdict {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "VIDEO_VERDICT_UNSPECIFIED",
+            Self::Update => "VIDEO_VERDICT_UPDATE",
+            Self::Narrow => "VIDEO_VERDICT_NARROW",
+            Self::Back => "VIDEO_VERDICT_BACK",
+            Self::Add => "VIDEO_VERDICT_ADD",
+            Self::AddClosed => "VIDEO_VERDICT_ADD_CLOSED",
+            Self::Removed => "VIDEO_VERDICT_REMOVED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "VIDEO_VERDICT_UNSPECIFIED" => Some(Self::Unspecified),
+            "VIDEO_VERDICT_UPDATE" => Some(Self::Update),
+            "VIDEO_VERDICT_NARROW" => Some(Self::Narrow),
+            "VIDEO_VERDICT_BACK" => Some(Self::Back),
+            "VIDEO_VERDICT_ADD" => Some(Self::Add),
+            "VIDEO_VERDICT_ADD_CLOSED" => Some(Self::AddClosed),
+            "VIDEO_VERDICT_REMOVED" => Some(Self::Removed),
+            _ => None,
+        }
+    }
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RestoreRowsResponse {
-    /// How many rows are of tables that this release does not have.
-    #[prost(uint64, tag = "1")]
-    pub unknown: u64,
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum BackupEncryption {
+    Unspecified = 0,
+    Encrypted = 1,
+    /// The owner has asked for a backup that is not encrypted.
+    Declined = 2,
+    /// It is not encrypted, and nobody was asked.
+    Missing = 3,
+}
+impl BackupEncryption {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "BACKUP_ENCRYPTION_UNSPECIFIED",
+            Self::Encrypted => "BACKUP_ENCRYPTION_ENCRYPTED",
+            Self::Declined => "BACKUP_ENCRYPTION_DECLINED",
+            Self::Missing => "BACKUP_ENCRYPTION_MISSING",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "BACKUP_ENCRYPTION_UNSPECIFIED" => Some(Self::Unspecified),
+            "BACKUP_ENCRYPTION_ENCRYPTED" => Some(Self::Encrypted),
+            "BACKUP_ENCRYPTION_DECLINED" => Some(Self::Declined),
+            "BACKUP_ENCRYPTION_MISSING" => Some(Self::Missing),
+            _ => None,
+        }
+    }
 }
 /// Generated client implementations.
 pub mod backup_client {
@@ -14364,14 +14529,11 @@ pub mod backup_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// The accounts, and a page of the links that are open.
-        pub async fn save_access(
+        /// A page of the videos that have changed since a checkpoint, or of all videos.
+        pub async fn list_changes(
             &mut self,
-            request: impl tonic::IntoRequest<super::SaveAccessRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::SaveAccessResponse>,
-            tonic::Status,
-        > {
+            request: impl tonic::IntoRequest<super::ListChangesRequest>,
+        ) -> std::result::Result<tonic::Response<super::VideoChanges>, tonic::Status> {
             self.inner
                 .ready()
                 .await
@@ -14381,19 +14543,16 @@ pub mod backup_client {
                     )
                 })?;
             let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/SaveAccess");
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/ListChanges");
             let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "SaveAccess"));
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "ListChanges"));
             self.inner.unary(req, path, codec).await
         }
-        /// Adds accounts and links. It replaces none, and adds none again that this library has had. It may be repeated.
-        pub async fn restore_access(
+        /// Says what a restore is to do with each of these videos. It changes nothing.
+        pub async fn judge_videos(
             &mut self,
-            request: impl tonic::IntoRequest<super::RestoreAccessRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::RestoreAccessResponse>,
-            tonic::Status,
-        > {
+            request: impl tonic::IntoRequest<super::JudgeVideosRequest>,
+        ) -> std::result::Result<tonic::Response<super::JudgedVideos>, tonic::Status> {
             self.inner
                 .ready()
                 .await
@@ -14403,20 +14562,17 @@ pub mod backup_client {
                     )
                 })?;
             let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Backup/RestoreAccess",
-            );
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/JudgeVideos");
             let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("vs.v1.Backup", "RestoreAccess"));
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "JudgeVideos"));
             self.inner.unary(req, path, codec).await
         }
-        /// Replaces the rule of one folder by a saved one. It may be repeated.
-        pub async fn restore_folder_viewers(
+        /// Keeps the links of a removed video from playing it once it is back, and takes it out of the trash as a private video.
+        pub async fn close_video(
             &mut self,
-            request: impl tonic::IntoRequest<super::RestoreFolderViewersRequest>,
+            request: impl tonic::IntoRequest<super::CloseVideoRequest>,
         ) -> std::result::Result<
-            tonic::Response<super::RestoreFolderViewersResponse>,
+            tonic::Response<super::CloseVideoResponse>,
             tonic::Status,
         > {
             self.inner
@@ -14428,34 +14584,9 @@ pub mod backup_client {
                     )
                 })?;
             let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Backup/RestoreFolderViewers",
-            );
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/CloseVideo");
             let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("vs.v1.Backup", "RestoreFolderViewers"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Repeats the removals and revocations that a recovery has undone. Once it has succeeded, it does nothing for the same backup.
-        pub async fn close_again(
-            &mut self,
-            request: impl tonic::IntoRequest<super::CloseAgainRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::CloseAgainResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/CloseAgain");
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "CloseAgain"));
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "CloseVideo"));
             self.inner.unary(req, path, codec).await
         }
         /// For a video that was uploaded again and not changed since. It may be repeated.
@@ -14483,11 +14614,11 @@ pub mod backup_client {
                 .insert(GrpcMethod::new("vs.v1.Backup", "RestoreVideoDetails"));
             self.inner.unary(req, path, codec).await
         }
-        /// A page of what one account has watched.
-        pub async fn save_watching(
+        /// A page of one table. ListBackups names the tables, so a new one needs no new client.
+        pub async fn save_rows(
             &mut self,
-            request: impl tonic::IntoRequest<super::SaveWatchingRequest>,
-        ) -> std::result::Result<tonic::Response<super::SavedWatching>, tonic::Status> {
+            request: impl tonic::IntoRequest<super::SaveRowsRequest>,
+        ) -> std::result::Result<tonic::Response<super::SavedRows>, tonic::Status> {
             self.inner
                 .ready()
                 .await
@@ -14497,19 +14628,17 @@ pub mod backup_client {
                     )
                 })?;
             let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Backup/SaveWatching",
-            );
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/SaveRows");
             let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "SaveWatching"));
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "SaveRows"));
             self.inner.unary(req, path, codec).await
         }
-        /// Replaces no newer position, and no language that is set. It may be repeated.
-        pub async fn restore_watching(
+        /// Merges a page of one table into the library. It may be repeated.
+        pub async fn restore_rows(
             &mut self,
-            request: impl tonic::IntoRequest<super::SavedWatching>,
+            request: impl tonic::IntoRequest<super::RestoreRowsRequest>,
         ) -> std::result::Result<
-            tonic::Response<super::RestoreWatchingResponse>,
+            tonic::Response<super::RestoreRowsResponse>,
             tonic::Status,
         > {
             self.inner
@@ -14521,155 +14650,9 @@ pub mod backup_client {
                     )
                 })?;
             let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Backup/RestoreWatching",
-            );
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/RestoreRows");
             let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("vs.v1.Backup", "RestoreWatching"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// The channels whose owners still have an account.
-        pub async fn save_channels(
-            &mut self,
-            request: impl tonic::IntoRequest<super::SaveChannelsRequest>,
-        ) -> std::result::Result<tonic::Response<super::SavedChannels>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Backup/SaveChannels",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "SaveChannels"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Adds the channels that this library has never had. It may be repeated.
-        pub async fn restore_channels(
-            &mut self,
-            request: impl tonic::IntoRequest<super::RestoreChannelsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::RestoreChannelsResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Backup/RestoreChannels",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("vs.v1.Backup", "RestoreChannels"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// All playlists, also the personal ones, with the videos that are in the trash or purged.
-        pub async fn save_playlists(
-            &mut self,
-            request: impl tonic::IntoRequest<super::SavePlaylistsRequest>,
-        ) -> std::result::Result<tonic::Response<super::SavedPlaylists>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Backup/SavePlaylists",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("vs.v1.Backup", "SavePlaylists"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Adds a playlist that is missing, or replaces one that was last changed before the saved one. It may be repeated.
-        pub async fn restore_playlist(
-            &mut self,
-            request: impl tonic::IntoRequest<super::RestorePlaylistRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::RestorePlaylistResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Backup/RestorePlaylist",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("vs.v1.Backup", "RestorePlaylist"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Notes these sources as purged, so that no import fetches them again. It may be repeated.
-        pub async fn restore_sources(
-            &mut self,
-            request: impl tonic::IntoRequest<super::RestoreSourcesRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::RestoreSourcesResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Backup/RestoreSources",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("vs.v1.Backup", "RestoreSources"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Lists these notifiers as missing, until they are added again or removed. It may be repeated.
-        pub async fn restore_notifiers(
-            &mut self,
-            request: impl tonic::IntoRequest<super::RestoreNotifiersRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::RestoreNotifiersResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Backup/RestoreNotifiers",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("vs.v1.Backup", "RestoreNotifiers"));
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "RestoreRows"));
             self.inner.unary(req, path, codec).await
         }
         /// What this library knows of its backups, and of its own recoveries.
@@ -14736,47 +14719,6 @@ pub mod backup_client {
                 .insert(GrpcMethod::new("vs.v1.Backup", "CheckBackupPosition"));
             self.inner.unary(req, path, codec).await
         }
-        /// A page of the rows of all further tables. A client stores them unread, so a new table needs no new client.
-        pub async fn save_rows(
-            &mut self,
-            request: impl tonic::IntoRequest<super::SaveRowsRequest>,
-        ) -> std::result::Result<tonic::Response<super::SavedRows>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/SaveRows");
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "SaveRows"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Adds the rows that are missing. To be called after accounts, videos and playlists are restored. It may be repeated.
-        pub async fn restore_rows(
-            &mut self,
-            request: impl tonic::IntoRequest<super::SavedRows>,
-        ) -> std::result::Result<
-            tonic::Response<super::RestoreRowsResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/RestoreRows");
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "RestoreRows"));
-            self.inner.unary(req, path, codec).await
-        }
     }
 }
 /// Generated server implementations.
@@ -14792,36 +14734,22 @@ pub mod backup_server {
     /// Generated trait containing gRPC methods that should be implemented for use with BackupServer.
     #[async_trait]
     pub trait Backup: std::marker::Send + std::marker::Sync + 'static {
-        /// The accounts, and a page of the links that are open.
-        async fn save_access(
+        /// A page of the videos that have changed since a checkpoint, or of all videos.
+        async fn list_changes(
             &self,
-            request: tonic::Request<super::SaveAccessRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::SaveAccessResponse>,
-            tonic::Status,
-        >;
-        /// Adds accounts and links. It replaces none, and adds none again that this library has had. It may be repeated.
-        async fn restore_access(
+            request: tonic::Request<super::ListChangesRequest>,
+        ) -> std::result::Result<tonic::Response<super::VideoChanges>, tonic::Status>;
+        /// Says what a restore is to do with each of these videos. It changes nothing.
+        async fn judge_videos(
             &self,
-            request: tonic::Request<super::RestoreAccessRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::RestoreAccessResponse>,
-            tonic::Status,
-        >;
-        /// Replaces the rule of one folder by a saved one. It may be repeated.
-        async fn restore_folder_viewers(
+            request: tonic::Request<super::JudgeVideosRequest>,
+        ) -> std::result::Result<tonic::Response<super::JudgedVideos>, tonic::Status>;
+        /// Keeps the links of a removed video from playing it once it is back, and takes it out of the trash as a private video.
+        async fn close_video(
             &self,
-            request: tonic::Request<super::RestoreFolderViewersRequest>,
+            request: tonic::Request<super::CloseVideoRequest>,
         ) -> std::result::Result<
-            tonic::Response<super::RestoreFolderViewersResponse>,
-            tonic::Status,
-        >;
-        /// Repeats the removals and revocations that a recovery has undone. Once it has succeeded, it does nothing for the same backup.
-        async fn close_again(
-            &self,
-            request: tonic::Request<super::CloseAgainRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::CloseAgainResponse>,
+            tonic::Response<super::CloseVideoResponse>,
             tonic::Status,
         >;
         /// For a video that was uploaded again and not changed since. It may be repeated.
@@ -14832,59 +14760,17 @@ pub mod backup_server {
             tonic::Response<super::RestoreVideoDetailsResponse>,
             tonic::Status,
         >;
-        /// A page of what one account has watched.
-        async fn save_watching(
+        /// A page of one table. ListBackups names the tables, so a new one needs no new client.
+        async fn save_rows(
             &self,
-            request: tonic::Request<super::SaveWatchingRequest>,
-        ) -> std::result::Result<tonic::Response<super::SavedWatching>, tonic::Status>;
-        /// Replaces no newer position, and no language that is set. It may be repeated.
-        async fn restore_watching(
+            request: tonic::Request<super::SaveRowsRequest>,
+        ) -> std::result::Result<tonic::Response<super::SavedRows>, tonic::Status>;
+        /// Merges a page of one table into the library. It may be repeated.
+        async fn restore_rows(
             &self,
-            request: tonic::Request<super::SavedWatching>,
+            request: tonic::Request<super::RestoreRowsRequest>,
         ) -> std::result::Result<
-            tonic::Response<super::RestoreWatchingResponse>,
-            tonic::Status,
-        >;
-        /// The channels whose owners still have an account.
-        async fn save_channels(
-            &self,
-            request: tonic::Request<super::SaveChannelsRequest>,
-        ) -> std::result::Result<tonic::Response<super::SavedChannels>, tonic::Status>;
-        /// Adds the channels that this library has never had. It may be repeated.
-        async fn restore_channels(
-            &self,
-            request: tonic::Request<super::RestoreChannelsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::RestoreChannelsResponse>,
-            tonic::Status,
-        >;
-        /// All playlists, also the personal ones, with the videos that are in the trash or purged.
-        async fn save_playlists(
-            &self,
-            request: tonic::Request<super::SavePlaylistsRequest>,
-        ) -> std::result::Result<tonic::Response<super::SavedPlaylists>, tonic::Status>;
-        /// Adds a playlist that is missing, or replaces one that was last changed before the saved one. It may be repeated.
-        async fn restore_playlist(
-            &self,
-            request: tonic::Request<super::RestorePlaylistRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::RestorePlaylistResponse>,
-            tonic::Status,
-        >;
-        /// Notes these sources as purged, so that no import fetches them again. It may be repeated.
-        async fn restore_sources(
-            &self,
-            request: tonic::Request<super::RestoreSourcesRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::RestoreSourcesResponse>,
-            tonic::Status,
-        >;
-        /// Lists these notifiers as missing, until they are added again or removed. It may be repeated.
-        async fn restore_notifiers(
-            &self,
-            request: tonic::Request<super::RestoreNotifiersRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::RestoreNotifiersResponse>,
+            tonic::Response<super::RestoreRowsResponse>,
             tonic::Status,
         >;
         /// What this library knows of its backups, and of its own recoveries.
@@ -14906,19 +14792,6 @@ pub mod backup_server {
             &self,
             request: tonic::Request<super::CheckBackupPositionRequest>,
         ) -> std::result::Result<tonic::Response<super::LogPosition>, tonic::Status>;
-        /// A page of the rows of all further tables. A client stores them unread, so a new table needs no new client.
-        async fn save_rows(
-            &self,
-            request: tonic::Request<super::SaveRowsRequest>,
-        ) -> std::result::Result<tonic::Response<super::SavedRows>, tonic::Status>;
-        /// Adds the rows that are missing. To be called after accounts, videos and playlists are restored. It may be repeated.
-        async fn restore_rows(
-            &self,
-            request: tonic::Request<super::SavedRows>,
-        ) -> std::result::Result<
-            tonic::Response<super::RestoreRowsResponse>,
-            tonic::Status,
-        >;
     }
     #[derive(Debug)]
     pub struct BackupServer<T> {
@@ -14996,68 +14869,25 @@ pub mod backup_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/vs.v1.Backup/SaveAccess" => {
+                "/vs.v1.Backup/ListChanges" => {
                     #[allow(non_camel_case_types)]
-                    struct SaveAccessSvc<T: Backup>(pub Arc<T>);
-                    impl<T: Backup> tonic::server::UnaryService<super::SaveAccessRequest>
-                    for SaveAccessSvc<T> {
-                        type Response = super::SaveAccessResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SaveAccessRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Backup>::save_access(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SaveAccessSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Backup/RestoreAccess" => {
-                    #[allow(non_camel_case_types)]
-                    struct RestoreAccessSvc<T: Backup>(pub Arc<T>);
+                    struct ListChangesSvc<T: Backup>(pub Arc<T>);
                     impl<
                         T: Backup,
-                    > tonic::server::UnaryService<super::RestoreAccessRequest>
-                    for RestoreAccessSvc<T> {
-                        type Response = super::RestoreAccessResponse;
+                    > tonic::server::UnaryService<super::ListChangesRequest>
+                    for ListChangesSvc<T> {
+                        type Response = super::VideoChanges;
                         type Future = BoxFuture<
                             tonic::Response<Self::Response>,
                             tonic::Status,
                         >;
                         fn call(
                             &mut self,
-                            request: tonic::Request<super::RestoreAccessRequest>,
+                            request: tonic::Request<super::ListChangesRequest>,
                         ) -> Self::Future {
                             let inner = Arc::clone(&self.0);
                             let fut = async move {
-                                <T as Backup>::restore_access(&inner, request).await
+                                <T as Backup>::list_changes(&inner, request).await
                             };
                             Box::pin(fut)
                         }
@@ -15068,7 +14898,7 @@ pub mod backup_server {
                     let max_encoding_message_size = self.max_encoding_message_size;
                     let inner = self.inner.clone();
                     let fut = async move {
-                        let method = RestoreAccessSvc(inner);
+                        let method = ListChangesSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -15084,25 +14914,25 @@ pub mod backup_server {
                     };
                     Box::pin(fut)
                 }
-                "/vs.v1.Backup/RestoreFolderViewers" => {
+                "/vs.v1.Backup/JudgeVideos" => {
                     #[allow(non_camel_case_types)]
-                    struct RestoreFolderViewersSvc<T: Backup>(pub Arc<T>);
+                    struct JudgeVideosSvc<T: Backup>(pub Arc<T>);
                     impl<
                         T: Backup,
-                    > tonic::server::UnaryService<super::RestoreFolderViewersRequest>
-                    for RestoreFolderViewersSvc<T> {
-                        type Response = super::RestoreFolderViewersResponse;
+                    > tonic::server::UnaryService<super::JudgeVideosRequest>
+                    for JudgeVideosSvc<T> {
+                        type Response = super::JudgedVideos;
                         type Future = BoxFuture<
                             tonic::Response<Self::Response>,
                             tonic::Status,
                         >;
                         fn call(
                             &mut self,
-                            request: tonic::Request<super::RestoreFolderViewersRequest>,
+                            request: tonic::Request<super::JudgeVideosRequest>,
                         ) -> Self::Future {
                             let inner = Arc::clone(&self.0);
                             let fut = async move {
-                                <T as Backup>::restore_folder_viewers(&inner, request).await
+                                <T as Backup>::judge_videos(&inner, request).await
                             };
                             Box::pin(fut)
                         }
@@ -15113,7 +14943,7 @@ pub mod backup_server {
                     let max_encoding_message_size = self.max_encoding_message_size;
                     let inner = self.inner.clone();
                     let fut = async move {
-                        let method = RestoreFolderViewersSvc(inner);
+                        let method = JudgeVideosSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -15129,23 +14959,23 @@ pub mod backup_server {
                     };
                     Box::pin(fut)
                 }
-                "/vs.v1.Backup/CloseAgain" => {
+                "/vs.v1.Backup/CloseVideo" => {
                     #[allow(non_camel_case_types)]
-                    struct CloseAgainSvc<T: Backup>(pub Arc<T>);
-                    impl<T: Backup> tonic::server::UnaryService<super::CloseAgainRequest>
-                    for CloseAgainSvc<T> {
-                        type Response = super::CloseAgainResponse;
+                    struct CloseVideoSvc<T: Backup>(pub Arc<T>);
+                    impl<T: Backup> tonic::server::UnaryService<super::CloseVideoRequest>
+                    for CloseVideoSvc<T> {
+                        type Response = super::CloseVideoResponse;
                         type Future = BoxFuture<
                             tonic::Response<Self::Response>,
                             tonic::Status,
                         >;
                         fn call(
                             &mut self,
-                            request: tonic::Request<super::CloseAgainRequest>,
+                            request: tonic::Request<super::CloseVideoRequest>,
                         ) -> Self::Future {
                             let inner = Arc::clone(&self.0);
                             let fut = async move {
-                                <T as Backup>::close_again(&inner, request).await
+                                <T as Backup>::close_video(&inner, request).await
                             };
                             Box::pin(fut)
                         }
@@ -15156,7 +14986,7 @@ pub mod backup_server {
                     let max_encoding_message_size = self.max_encoding_message_size;
                     let inner = self.inner.clone();
                     let fut = async move {
-                        let method = CloseAgainSvc(inner);
+                        let method = CloseVideoSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -15217,25 +15047,23 @@ pub mod backup_server {
                     };
                     Box::pin(fut)
                 }
-                "/vs.v1.Backup/SaveWatching" => {
+                "/vs.v1.Backup/SaveRows" => {
                     #[allow(non_camel_case_types)]
-                    struct SaveWatchingSvc<T: Backup>(pub Arc<T>);
-                    impl<
-                        T: Backup,
-                    > tonic::server::UnaryService<super::SaveWatchingRequest>
-                    for SaveWatchingSvc<T> {
-                        type Response = super::SavedWatching;
+                    struct SaveRowsSvc<T: Backup>(pub Arc<T>);
+                    impl<T: Backup> tonic::server::UnaryService<super::SaveRowsRequest>
+                    for SaveRowsSvc<T> {
+                        type Response = super::SavedRows;
                         type Future = BoxFuture<
                             tonic::Response<Self::Response>,
                             tonic::Status,
                         >;
                         fn call(
                             &mut self,
-                            request: tonic::Request<super::SaveWatchingRequest>,
+                            request: tonic::Request<super::SaveRowsRequest>,
                         ) -> Self::Future {
                             let inner = Arc::clone(&self.0);
                             let fut = async move {
-                                <T as Backup>::save_watching(&inner, request).await
+                                <T as Backup>::save_rows(&inner, request).await
                             };
                             Box::pin(fut)
                         }
@@ -15246,7 +15074,7 @@ pub mod backup_server {
                     let max_encoding_message_size = self.max_encoding_message_size;
                     let inner = self.inner.clone();
                     let fut = async move {
-                        let method = SaveWatchingSvc(inner);
+                        let method = SaveRowsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -15262,68 +15090,25 @@ pub mod backup_server {
                     };
                     Box::pin(fut)
                 }
-                "/vs.v1.Backup/RestoreWatching" => {
+                "/vs.v1.Backup/RestoreRows" => {
                     #[allow(non_camel_case_types)]
-                    struct RestoreWatchingSvc<T: Backup>(pub Arc<T>);
-                    impl<T: Backup> tonic::server::UnaryService<super::SavedWatching>
-                    for RestoreWatchingSvc<T> {
-                        type Response = super::RestoreWatchingResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SavedWatching>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Backup>::restore_watching(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RestoreWatchingSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Backup/SaveChannels" => {
-                    #[allow(non_camel_case_types)]
-                    struct SaveChannelsSvc<T: Backup>(pub Arc<T>);
+                    struct RestoreRowsSvc<T: Backup>(pub Arc<T>);
                     impl<
                         T: Backup,
-                    > tonic::server::UnaryService<super::SaveChannelsRequest>
-                    for SaveChannelsSvc<T> {
-                        type Response = super::SavedChannels;
+                    > tonic::server::UnaryService<super::RestoreRowsRequest>
+                    for RestoreRowsSvc<T> {
+                        type Response = super::RestoreRowsResponse;
                         type Future = BoxFuture<
                             tonic::Response<Self::Response>,
                             tonic::Status,
                         >;
                         fn call(
                             &mut self,
-                            request: tonic::Request<super::SaveChannelsRequest>,
+                            request: tonic::Request<super::RestoreRowsRequest>,
                         ) -> Self::Future {
                             let inner = Arc::clone(&self.0);
                             let fut = async move {
-                                <T as Backup>::save_channels(&inner, request).await
+                                <T as Backup>::restore_rows(&inner, request).await
                             };
                             Box::pin(fut)
                         }
@@ -15334,232 +15119,7 @@ pub mod backup_server {
                     let max_encoding_message_size = self.max_encoding_message_size;
                     let inner = self.inner.clone();
                     let fut = async move {
-                        let method = SaveChannelsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Backup/RestoreChannels" => {
-                    #[allow(non_camel_case_types)]
-                    struct RestoreChannelsSvc<T: Backup>(pub Arc<T>);
-                    impl<
-                        T: Backup,
-                    > tonic::server::UnaryService<super::RestoreChannelsRequest>
-                    for RestoreChannelsSvc<T> {
-                        type Response = super::RestoreChannelsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::RestoreChannelsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Backup>::restore_channels(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RestoreChannelsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Backup/SavePlaylists" => {
-                    #[allow(non_camel_case_types)]
-                    struct SavePlaylistsSvc<T: Backup>(pub Arc<T>);
-                    impl<
-                        T: Backup,
-                    > tonic::server::UnaryService<super::SavePlaylistsRequest>
-                    for SavePlaylistsSvc<T> {
-                        type Response = super::SavedPlaylists;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SavePlaylistsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Backup>::save_playlists(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SavePlaylistsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Backup/RestorePlaylist" => {
-                    #[allow(non_camel_case_types)]
-                    struct RestorePlaylistSvc<T: Backup>(pub Arc<T>);
-                    impl<
-                        T: Backup,
-                    > tonic::server::UnaryService<super::RestorePlaylistRequest>
-                    for RestorePlaylistSvc<T> {
-                        type Response = super::RestorePlaylistResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::RestorePlaylistRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Backup>::restore_playlist(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RestorePlaylistSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Backup/RestoreSources" => {
-                    #[allow(non_camel_case_types)]
-                    struct RestoreSourcesSvc<T: Backup>(pub Arc<T>);
-                    impl<
-                        T: Backup,
-                    > tonic::server::UnaryService<super::RestoreSourcesRequest>
-                    for RestoreSourcesSvc<T> {
-                        type Response = super::RestoreSourcesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::RestoreSourcesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Backup>::restore_sources(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RestoreSourcesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Backup/RestoreNotifiers" => {
-                    #[allow(non_camel_case_types)]
-                    struct RestoreNotifiersSvc<T: Backup>(pub Arc<T>);
-                    impl<
-                        T: Backup,
-                    > tonic::server::UnaryService<super::RestoreNotifiersRequest>
-                    for RestoreNotifiersSvc<T> {
-                        type Response = super::RestoreNotifiersResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::RestoreNotifiersRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Backup>::restore_notifiers(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RestoreNotifiersSvc(inner);
+                        let method = RestoreRowsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -15693,92 +15253,6 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CheckBackupPositionSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Backup/SaveRows" => {
-                    #[allow(non_camel_case_types)]
-                    struct SaveRowsSvc<T: Backup>(pub Arc<T>);
-                    impl<T: Backup> tonic::server::UnaryService<super::SaveRowsRequest>
-                    for SaveRowsSvc<T> {
-                        type Response = super::SavedRows;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SaveRowsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Backup>::save_rows(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SaveRowsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Backup/RestoreRows" => {
-                    #[allow(non_camel_case_types)]
-                    struct RestoreRowsSvc<T: Backup>(pub Arc<T>);
-                    impl<T: Backup> tonic::server::UnaryService<super::SavedRows>
-                    for RestoreRowsSvc<T> {
-                        type Response = super::RestoreRowsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SavedRows>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Backup>::restore_rows(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RestoreRowsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

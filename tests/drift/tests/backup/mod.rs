@@ -51,8 +51,10 @@ const COMPARED_TABLES: &[(&str, PrintRecord)] = &[
 const NOT_SAVED: &[&[&str]] = &[
     // Indexes, which follow from other tables.
     &[
+        "ByAddition",
         "ByAge",
         "ByAsset",
+        "ByChange",
         "ByFileName",
         "ByTitle",
         "Dedup",
@@ -60,6 +62,7 @@ const NOT_SAVED: &[&[&str]] = &[
         "ExpiryQueue",
         "PlaylistRanks",
         "ProgressByVideo",
+        "TombstoneQueue",
     ],
     // A restore uploads each file again, which makes these anew.
     &["Assets", "IndexPages", "Parts", "Videos.asset"],
@@ -92,8 +95,19 @@ const NOT_SAVED: &[&[&str]] = &[
     ],
     // What has happened in one cluster.
     &["Bounds", "Events", "Journal", "RemovedChannels"],
+    // A restore reads the saved stamps to judge rows, and the library stamps what it changes.
+    &["Lineages", "Stamps", "Tombstones"],
+    // A restored link is always suspended.
+    &["Tokens.is_suspended"],
     // These hold secrets.
-    &["NightlyBackup", "Tiers", "Sinks.spec.notifier", "Sinks.spec.query", "Sinks.spec.secret"],
+    &[
+        "BackupTargets",
+        "NightlyBackup",
+        "Tiers",
+        "Sinks.spec.notifier",
+        "Sinks.spec.query",
+        "Sinks.spec.secret",
+    ],
     // These matter only during an upload, a stream or a log-in.
     &[
         "Accounts.role_issued_s",

@@ -1,23 +1,47 @@
-//! What the library remembers of its backups, so that `vsctl` notices one that is gone, and `vsctl
-//! doctor` one that is damaged.
+//! What the library remembers of its backups, so that `vsctl` notices one that is gone, `vsctl doctor` one that is
+//! damaged, and `vsctl show` which have a video.
 
-use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
+use std::collections::BTreeSet;
+
+use vs_core::{error::Failure, id::VideoId};
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call};
 use vsd_core_state::meta::{
-    Command, View,
-    table::{EventKind, notes::KnownBackup},
+    Command,
+    table::{
+        notes::{BackupEncryption, COVERAGE_EXCEPTIONS_MAX, Coverage, KnownBackup},
+        stamps::Position,
+    },
 };
 use vsd_meta::Meta;
 
+use super::{names::parse_id, tables::service::describe_all};
+
 #[boxed]
-pub(crate) async fn list(meta: &Meta, with_edited_videos: bool) -> Result<v1::BackupList, Failure> {
+pub(crate) async fn list(meta: &Meta) -> Result<v1::BackupList, Failure> {
     // A backup is most needed when there is no quorum.
     let state = meta.freshest().await;
     let notes = state.view().notes()?;
     let cluster = state.view().cluster()?;
 
-    let to_wire = |backup: KnownBackup| v1::KnownBackup {
+    Ok(v1::BackupList {
+        items: notes.backups.into_iter().map(to_wire).collect(),
+        incarnation: cluster.map_or(0, |cluster| cluster.incarnation.into()),
+        recovered_at_ms: cluster.and_then(|cluster| cluster.recovered_ms).unwrap_or(0),
+        completed_at_ms: notes.backup_ms.unwrap_or(0),
+        tables: describe_all(),
+    })
+}
+
+fn to_wire(backup: KnownBackup) -> v1::KnownBackup {
+    let ids = |videos: BTreeSet<VideoId>| videos.iter().map(VideoId::to_string).collect();
+    let encryption = match backup.encryption {
+        None => v1::BackupEncryption::Unspecified,
+        Some(BackupEncryption::Encrypted) => v1::BackupEncryption::Encrypted,
+        Some(BackupEncryption::Declined) => v1::BackupEncryption::Declined,
+        Some(BackupEncryption::Missing) => v1::BackupEncryption::Missing,
+    };
+    v1::KnownBackup {
         place: backup.place,
         run_at_ms: backup.run_ms.unwrap_or(0),
         all_read_at_ms: backup.all_read_ms.unwrap_or(0),
@@ -25,45 +49,28 @@ pub(crate) async fn list(meta: &Meta, with_edited_videos: bool) -> Result<v1::Ba
         keeps_versions: backup.keeps_versions,
         is_on_own_disk: backup.is_on_own_disk,
         is_disk_unknown: backup.is_disk_unknown,
-    };
-    Ok(v1::BackupList {
-        items: notes.backups.into_iter().map(to_wire).collect(),
-        incarnation: cluster.map_or(0, |cluster| cluster.incarnation.into()),
-        recovered_at_ms: cluster.and_then(|cluster| cluster.recovered_ms).unwrap_or(0),
-        completed_at_ms: notes.backup_ms.unwrap_or(0),
-        edited_videos: if with_edited_videos {
-            edited_since_recovery(&state.view())?
-        } else {
-            None
-        },
-    })
-}
-
-/// Returns `None` if the event of the last recovery is no longer kept.
-fn edited_since_recovery(view: &View<'_>) -> Result<Option<v1::IdList>, Failure> {
-    let mut edited = None;
-    let mut after = 0;
-    loop {
-        let events = view.events(after, PAGE_ITEMS_MAX)?;
-        let Some(last) = events.last() else { return Ok(edited) };
-        after = last.seq;
-
-        for event in events {
-            match (event.kind, &mut edited) {
-                (EventKind::IncarnationBegun { .. }, _) => edited = Some(v1::IdList::default()),
-                (EventKind::VideoEdited { video }, Some(edited)) => {
-                    edited.ids.push(video.to_string())
-                }
-                _ => {}
+        coverage: backup.coverage.map(|Coverage { position, missing, trashed }| {
+            v1::BackupCoverage {
+                position: position.0,
+                missing: ids(missing),
+                trashed: ids(trashed),
             }
-        }
+        }),
+        encryption: encryption.into(),
     }
 }
 
 /// Records what is known of a backup.
 #[boxed]
 pub(crate) async fn note(meta: &Meta, call: &Call, backup: v1::KnownBackup) -> Result<(), Failure> {
-    let known = KnownBackup {
+    let mut known = KnownBackup {
+        encryption: match backup.encryption() {
+            v1::BackupEncryption::Unspecified => None,
+            v1::BackupEncryption::Encrypted => Some(BackupEncryption::Encrypted),
+            v1::BackupEncryption::Declined => Some(BackupEncryption::Declined),
+            v1::BackupEncryption::Missing => Some(BackupEncryption::Missing),
+        },
+        coverage: backup.coverage.map(coverage_of).transpose()?.flatten(),
         place: backup.place,
         run_ms: Some(backup.run_at_ms).filter(|ms| *ms > 0),
         all_read_ms: Some(backup.all_read_at_ms).filter(|ms| *ms > 0),
@@ -72,5 +79,27 @@ pub(crate) async fn note(meta: &Meta, call: &Call, backup: v1::KnownBackup) -> R
         is_on_own_disk: backup.is_on_own_disk,
         is_disk_unknown: backup.is_disk_unknown,
     };
+
+    // Nodes of the previous release would drop these.
+    if !meta.local().view().upgrade()?.is_current() {
+        known.coverage = None;
+        known.encryption = None;
+    }
     meta.change(&call.repeatable(), Command::BackupNote(known), false).await.map(drop)
+}
+
+/// Returns `None` if too many videos are missing to list them. Further videos in the trash count as not backed up.
+fn coverage_of(coverage: v1::BackupCoverage) -> Result<Option<Coverage>, Failure> {
+    if coverage.missing.len() > COVERAGE_EXCEPTIONS_MAX {
+        return Ok(None);
+    }
+
+    let parse = |ids: &[String]| -> Result<BTreeSet<VideoId>, Failure> {
+        ids.iter().take(COVERAGE_EXCEPTIONS_MAX).map(|id| parse_id(id, "video")).collect()
+    };
+    Ok(Some(Coverage {
+        position: Position(coverage.position),
+        missing: parse(&coverage.missing)?,
+        trashed: parse(&coverage.trashed)?,
+    }))
 }

@@ -1,25 +1,27 @@
-//! The nightly backup: its schedule, and when it runs. The leader makes a backup in a bucket, and
-//! the node that has the folder makes one in a folder.
+//! Runs the nightly backups. The leader makes those in buckets, and the node that has a folder makes the one there.
 //!
-//! Invariant: the token of a run ends with it. If its node dies, whoever is next on duty revokes it.
+//! Each target has a task of its own, so that a first run over a slow line holds up no other.
+//!
+//! Invariant: the token of a run ends with it. If its node dies, whoever is next on duty revokes it, or else the leader.
 
-use std::{fs, path::Path, sync::Arc};
+use std::{collections::BTreeMap, fs, sync::Arc};
 
 use tokio::time::sleep;
+use tokio_util::task::AbortOnDropHandle;
 use vs_core::{
-    error::{ErrorCode, Failure},
+    error::Failure,
     id::NodeId,
     state::NodeState,
     token::{Secret, Token},
 };
 use vs_wire::v1;
-use vsd_base::{boxed, call::Call, config::Config, system::wall_ms};
+use vsd_base::{boxed, config::Config, system::wall_ms};
 use vsd_cluster::tier::service::TierService;
 use vsd_core_state::meta::{
-    AccessCommand, Command, TierCommand,
+    AccessCommand, TierCommand,
     table::{
         AccountRole, Grant, LeaderTerm, Scope, TokenRecord,
-        tiers::{BackupSchedule, BucketAccess, NodeFolder},
+        backup_targets::{BackupSchedule, BackupTarget},
     },
 };
 use vsd_library::Library;
@@ -29,31 +31,27 @@ use super::{
     damage_watch::DamageWatch,
     nightly_child::{HOME_FOLDER, run_child},
 };
-use crate::status::backup_schedule::describe;
 
-const MINUTES_PER_DAY: u32 = 24 * 60;
+/// The label of a run's token begins with this, and ends with the name of its target.
 const TOKEN_LABEL: &str = "nightly backup";
 /// How long the token of a run is valid. A run that takes longer fails, and the next one goes on
 /// where it was.
 const TOKEN_LIFETIME_MS: u64 = 86_400_000;
 
-/// What this node has to do with the nightly backup now.
+/// A target that this node is to back up to.
 #[derive(Clone, Debug, PartialEq)]
-enum NightlyTask {
-    /// Another node has it.
-    None,
-    /// This node is the leader, and no node can make a backup: there is no schedule, or the scheduled node is down.
-    CleanUp(LeaderTerm),
+struct Duty {
+    schedule: BackupSchedule,
     /// With a term, the duty lasts only as long as this node leads.
-    BackUp(Box<BackupSchedule>, Option<LeaderTerm>),
+    term: Option<LeaderTerm>,
 }
 
-/// Keeps the schedule, and makes the backup when it is due. It is cheap to clone.
+/// Keeps the targets, and makes each backup when it is due. It is cheap to clone.
 #[derive(Clone, Debug)]
 pub struct BackupScheduler {
-    meta: Meta,
+    pub(super) meta: Meta,
     /// A bucket for backups is tried, sealed and opened as that of a tier is.
-    tiers: TierService,
+    pub(super) tiers: TierService,
     library: Library,
 }
 
@@ -62,157 +60,119 @@ impl BackupScheduler {
         Self { meta: tiers.meta.clone(), tiers, library }
     }
 
-    #[boxed]
-    pub(crate) async fn get_backup_schedule(&self) -> Result<v1::BackupSchedule, Failure> {
-        describe(&self.meta.freshest().await.view())
-    }
-
-    #[boxed]
-    pub(crate) async fn set_backup_schedule(
-        &self,
-        call: &Call,
-        request: v1::SetBackupScheduleRequest,
-    ) -> Result<v1::BackupSchedule, Failure> {
-        let v1::SetBackupScheduleRequest { bucket, minute_of_day, dry_run, node, is_new } = request;
-        if minute_of_day >= MINUTES_PER_DAY {
-            return Err(Failure::new(
-                ErrorCode::Invalid,
-                format!("invalid time of day: must be less than {MINUTES_PER_DAY} minutes"),
-            ));
-        }
-
-        let target = match (bucket, node) {
-            (Some(settings), Some(node)) => {
-                Some((BucketAccess::default(), Some(self.check_folder(node, settings.place)?)))
-            }
-            (Some(settings), None) => Some((self.check_bucket(settings, dry_run).await?, None)),
-            (None, _) => None,
-        };
-        let schedule = target.map(|(access, folder)| BackupSchedule {
-            access,
-            folder,
-            minute_of_day,
-            set_ms: wall_ms(),
-            last_run: None,
-        });
-
-        let place = schedule.as_ref().map_or("off".to_owned(), BackupSchedule::place);
-        let set = TierCommand::BackupSchedule { schedule };
-        if !dry_run {
-            call.audit(format!("backup schedule {place}"));
-        }
-        if is_new && node.is_some() && !dry_run {
-            // A schedule that is refused must leave the guard against a missing disk in place.
-            self.meta.change(call, set.clone(), true).await?;
-            self.meta.change_as_node(Command::BackupForget { place }).await?;
-        }
-        describe(&self.meta.change(call, set, dry_run).await?.view())
-    }
-
-    /// Tries a bucket. Its secrets are sealed, unless this is a dry run.
-    async fn check_bucket(
-        &self,
-        settings: v1::BucketSettings,
-        dry_run: bool,
-    ) -> Result<BucketAccess, Failure> {
-        let input = self.tiers.input_for_new_bucket(settings).await?;
-        match input.bucket.backup_marker().await? {
-            Some(marker) => marker.check_key(input.key_id().as_deref())?,
-            None => input.bucket.check_unused().await?,
-        }
-        if dry_run {
-            return Ok(input.access);
-        }
-
-        input.probe().await?;
-        input.seal(&self.meta).await
-    }
-
-    /// Checks the folder of a schedule. Whether its disk is mounted is for each run to find out.
-    fn check_folder(&self, node: u64, path: String) -> Result<NodeFolder, Failure> {
-        if !Path::new(&path).is_absolute() || path.contains(char::is_control) {
-            return Err(Failure::new(ErrorCode::Invalid, "the folder must be an absolute path")
-                .hint("use the path on that node, such as /media/usb/films"));
-        }
-        Ok(NodeFolder { node: NodeId(node), path })
-    }
-
-    /// Makes each backup when it is due. It runs for ever, and does nothing unless this node is on
-    /// duty.
+    /// Starts a task for each target that this node is on duty for. It runs for ever.
     #[boxed]
     pub async fn keep_backing_up(self, config: Arc<Config>) {
         // A run of an earlier release that was killed has left its secrets there.
         let _ = fs::remove_dir_all(config.node.data_dir.join(HOME_FOLDER));
 
-        let mut known = NightlyTask::None;
-        let mut damage = DamageWatch::default();
+        let mut tasks = BTreeMap::<String, AbortOnDropHandle<()>>::new();
+        let mut cleaned_for = None;
         loop {
             self.meta.poller().sleep(self.meta.timing().migration_scan).await;
-            if let Err(failure) = self.run_task(&mut known, &mut damage, &config).await {
-                tracing::warn!(%failure, "cannot run or record the nightly backup; will retry");
-                known = NightlyTask::None;
-                sleep(self.meta.timing().migration_retry).await;
+            let Ok(targets) = self.meta.local().view().backup_targets() else { continue };
+
+            tasks.retain(|_, task| !task.is_finished());
+            for target in targets.iter().filter(|target| self.duty_for(target).is_some()) {
+                tasks.entry(target.name.clone()).or_insert_with(|| {
+                    let task = self.clone().serve(target.name.clone(), config.clone());
+                    AbortOnDropHandle::new(tokio::spawn(task))
+                });
+            }
+
+            // No node is on duty for a target that was removed, or whose node is down.
+            let attended = targets.into_iter().filter(|target| !self.is_node_gone(target));
+            let attended = Vec::from_iter(attended.map(|target| target.name));
+            let situation = self.meta.leader_term().map(|term| (term, attended));
+            if let Some((_, attended)) = &situation
+                && situation != cleaned_for
+            {
+                let is_orphaned = |name: &str| attended.iter().all(|it| it != name);
+                match self.revoke_tokens(is_orphaned).await {
+                    Ok(()) => cleaned_for = situation,
+                    Err(failure) => self.pause_after(&failure).await,
+                }
             }
         }
     }
 
-    fn task(&self) -> Result<NightlyTask, Failure> {
-        let term = self.meta.leader_term();
-        let clean_up = term.map_or(NightlyTask::None, NightlyTask::CleanUp);
-        let Some(schedule) = self.meta.local().view().backup_schedule()? else {
-            return Ok(clean_up);
+    fn duty_for(&self, target: &BackupTarget) -> Option<Duty> {
+        let term = match &target.schedule.folder {
+            None => Some(self.meta.leader_term()?),
+            Some(folder) if folder.node == self.meta.node() => None,
+            Some(_) => return None,
         };
-
-        let is_gone = |id: NodeId| {
-            let nodes = self.meta.cluster_state().nodes;
-            let state = nodes.iter().find(|node| node.id == id.0).map(v1::NodeInfo::status);
-            matches!(state, None | Some(NodeState::Down | NodeState::Out))
-        };
-        Ok(match schedule.folder.as_ref().map(|folder| folder.node) {
-            None if term.is_some() => NightlyTask::BackUp(Box::new(schedule), term),
-            Some(node) if node == self.meta.node() => NightlyTask::BackUp(Box::new(schedule), None),
-            Some(node) if is_gone(node) => clean_up,
-            None | Some(_) => NightlyTask::None,
-        })
+        Some(Duty { schedule: target.schedule.clone(), term })
     }
 
-    /// Does one round of what this node is on duty for. `known` is the duty of the last round.
-    async fn run_task(
+    fn duty(&self, name: &str) -> Option<Duty> {
+        let targets = self.meta.local().view().backup_targets().ok()?;
+        self.duty_for(targets.iter().find(|target| target.name == name)?)
+    }
+
+    fn is_node_gone(&self, target: &BackupTarget) -> bool {
+        let Some(folder) = &target.schedule.folder else { return false };
+        let nodes = self.meta.cluster_state().nodes;
+        let state =
+            nodes.iter().find(|node| NodeId(node.id) == folder.node).map(v1::NodeInfo::status);
+        folder.node != self.meta.node()
+            && matches!(state, None | Some(NodeState::Down | NodeState::Out))
+    }
+
+    /// Makes the backups of one target, for as long as this node is on duty for it.
+    #[boxed]
+    async fn serve(self, name: String, config: Arc<Config>) {
+        let mut damage = DamageWatch::default();
+        let mut known = None;
+        while let Some(duty) = self.duty(&name) {
+            let is_new = known.as_ref() != Some(&duty);
+            match self.run_if_due(&name, &duty, is_new, &mut damage, &config).await {
+                Ok(()) => known = Some(duty),
+                Err(failure) => {
+                    known = None;
+                    self.pause_after(&failure).await;
+                }
+            }
+            self.meta.poller().sleep(self.meta.timing().migration_scan).await;
+        }
+    }
+
+    async fn pause_after(&self, failure: &Failure) {
+        tracing::warn!(%failure, "cannot run or record the nightly backup; will retry");
+        sleep(self.meta.timing().migration_retry).await;
+    }
+
+    /// With `is_new_duty`, another node may have left the token of a run behind.
+    async fn run_if_due(
         &self,
-        known: &mut NightlyTask,
+        name: &str,
+        duty: &Duty,
+        is_new_duty: bool,
         damage: &mut DamageWatch,
         config: &Config,
     ) -> Result<(), Failure> {
-        let task = self.task()?;
-        if task != *known && task != NightlyTask::None {
-            self.revoke_tokens().await?;
+        if is_new_duty {
+            self.revoke_tokens(|target| target == name).await?;
         }
-        known.clone_from(&task);
 
-        let NightlyTask::BackUp(schedule, _) = &task else { return Ok(()) };
         let now_ms = wall_ms();
-        if damage.has_new(&self.library).await? || schedule.next_run_ms(now_ms) <= now_ms {
-            self.back_up(schedule, &task, config).await?;
+        if damage.has_new(&self.library).await? || duty.schedule.next_run_ms(now_ms) <= now_ms {
+            self.back_up(name, duty, config).await?;
         }
         Ok(())
     }
 
     /// Makes one backup, and records its result. A run that is superseded records nothing, so the
     /// next node on duty finds it still due.
-    async fn back_up(
-        &self,
-        schedule: &BackupSchedule,
-        task: &NightlyTask,
-        config: &Config,
-    ) -> Result<(), Failure> {
-        let token = self.issue_token().await?;
+    async fn back_up(&self, name: &str, duty: &Duty, config: &Config) -> Result<(), Failure> {
+        let token = self.issue_token(name).await?;
         let superseded = async {
-            while self.task().is_ok_and(|now| now == *task) {
+            while self.duty(name).as_ref() == Some(duty) {
                 self.meta.poller().sleep(self.meta.timing().migration_scan).await;
             }
         };
         let outcome = tokio::select! {
-            outcome = run_child(&self.tiers, config, schedule, token.as_ref()) => Some(outcome),
+            outcome = run_child(&self.tiers, config, &duty.schedule, token.as_ref()) => Some(outcome),
             () = superseded => None,
         };
         if let Some(token) = token {
@@ -226,26 +186,34 @@ impl BackupScheduler {
             Some(hint) => format!("{failure} [{}]; {hint}", failure.code),
             None => format!("{failure} [{}]", failure.code),
         });
+        let place = duty.schedule.place();
         match &failure {
-            Some(failure) => tracing::warn!(failure, "the nightly backup failed"),
-            None => tracing::info!(place = schedule.place(), "the nightly backup is complete"),
+            Some(failure) => tracing::warn!(place, failure, "the nightly backup failed"),
+            None => tracing::info!(place, "the nightly backup is complete"),
         }
 
-        let term = self.meta.read().await?.view().clock()?.term;
-        self.meta.change_as_node(TierCommand::BackupEnded { failure, term }).await.map(drop)
+        let state = self.meta.read().await?;
+        let ended = if state.view().upgrade()?.is_current() {
+            TierCommand::BackupTargetEnded { name: name.to_owned(), failure }
+        } else {
+            TierCommand::BackupEnded { failure, term: state.view().clock()?.term }
+        };
+        self.meta.change_as_node(ended).await.map(drop)
     }
 
-    /// Revokes the tokens of runs whose nodes have died. No run of this node is under way.
-    async fn revoke_tokens(&self) -> Result<(), Failure> {
+    /// Revokes the tokens that runs for some targets have left behind.
+    async fn revoke_tokens(&self, is_meant: impl Fn(&str) -> bool) -> Result<(), Failure> {
         let tokens = self.meta.read().await?.view().tokens()?;
-        for token in tokens.iter().filter(|token| is_of_a_run(token, wall_ms())) {
-            self.meta.change_as_node(AccessCommand::TokenRevoke { hash: token.hash }).await?;
+        for token in &tokens {
+            if target_of_run(token, wall_ms()).is_some_and(&is_meant) {
+                self.meta.change_as_node(AccessCommand::TokenRevoke { hash: token.hash }).await?;
+            }
         }
         Ok(())
     }
 
     /// A token of the first admin, for one run. A library without accounts needs none.
-    async fn issue_token(&self) -> Result<Option<Token>, Failure> {
+    async fn issue_token(&self, target: &str) -> Result<Option<Token>, Failure> {
         let state = self.meta.read().await?;
         let admin =
             state.view().accounts()?.into_iter().find(|account| account.role == AccountRole::Admin);
@@ -259,19 +227,11 @@ impl BackupScheduler {
             secret: Secret(rand::random()),
         };
         let created_ms = wall_ms();
+        let label = format!("{TOKEN_LABEL} {target}");
         let record = TokenRecord {
-            hash: token.secret.hash(),
-            grant: grant_of_a_run(),
-            account: Some(admin.id),
-            label: TOKEN_LABEL.to_owned(),
             created_ms,
             expires_ms: Some(created_ms + TOKEN_LIFETIME_MS),
-            revoked_ms: None,
-            made_by: None,
-            refreshes: None,
-            frame_sites: Vec::new(),
-            hides_private: false,
-            wrong_pins_until_ms: None,
+            ..TokenRecord::new(token.secret.hash(), grant_of_a_run(), Some(admin.id), &label)
         };
         self.meta.change_as_node(AccessCommand::TokenAdd(record)).await?;
         Ok(Some(token))
@@ -282,12 +242,13 @@ fn grant_of_a_run() -> Grant {
     Grant::Api { scopes: [Scope::Read, Scope::Upload, Scope::Operate, Scope::Admin].into() }
 }
 
-/// Whether this is an open token that [`BackupScheduler::issue_token`] has made. An admin may have made
-/// one with the same label for a script, so the rest has to fit too.
-fn is_of_a_run(token: &TokenRecord, now_ms: u64) -> bool {
-    let Some(expires_ms) = token.expires_ms.filter(|at_ms| *at_ms > now_ms) else { return false };
+/// Returns the name of the target, if this is an open token that [`BackupScheduler::issue_token`] has made. An admin may
+/// have made one with such a label for a script, so the rest has to fit too.
+fn target_of_run(token: &TokenRecord, now_ms: u64) -> Option<&str> {
+    let expires_ms = token.expires_ms.filter(|at_ms| *at_ms > now_ms)?;
     let is_short_lived = expires_ms.saturating_sub(token.created_ms) <= TOKEN_LIFETIME_MS;
-    let has_same_form =
-        token.label == TOKEN_LABEL && token.grant == grant_of_a_run() && token.made_by.is_none();
-    token.revoked_ms.is_none() && is_short_lived && has_same_form
+    let has_same_form = token.grant == grant_of_a_run() && token.made_by.is_none();
+
+    let target = token.label.strip_prefix(TOKEN_LABEL)?.trim_start();
+    (token.revoked_ms.is_none() && is_short_lived && has_same_form).then_some(target)
 }

@@ -30,7 +30,7 @@ use vs_core::{
 };
 use vsd_base::config::Config;
 use vsd_cluster::tier::service::TierService;
-use vsd_core_state::meta::table::tiers::{BackupSchedule, BucketAccess};
+use vsd_core_state::meta::table::{backup_targets::BackupSchedule, tiers::BucketAccess};
 
 const PROGRAM: &str = "vsctl";
 /// The home of the child, in the data directory. With a home of its own, the child reads no
@@ -58,6 +58,7 @@ pub(crate) async fn run_child(
     let mut command = Command::new(program());
     command
         .args(["backup", "create", &schedule.place(), "--heal", "--quiet"])
+        .args(schedule.is_clear_by_choice.then_some("--no-encrypt"))
         .arg(format!("--endpoint={}", config.node.local_addr()))
         .env_clear()
         // A video from a bucket passes through this folder, and /tmp is often in memory.
@@ -67,6 +68,8 @@ pub(crate) async fn run_child(
         .env(SUPERVISOR_VARIABLE, tiers.meta.cluster_id().to_string());
 
     let mut secrets = Vec::from_iter(token.map(|token| ("--token-file", token.reveal())));
+    let key = tiers.host.buckets.key(&schedule.access).await?;
+    secrets.extend(key.map(|key| ("--key-file", key.to_string())));
     if schedule.folder.is_none() {
         secrets.extend(name_bucket(tiers, &mut command, &schedule.access).await?);
     }
@@ -89,12 +92,12 @@ pub(crate) async fn run_child(
     }))
 }
 
-/// Tells the child how to reach a bucket. Returns what it has to get as files.
+/// Tells the child how to reach a bucket. Returns what it has to get as a file.
 async fn name_bucket(
     tiers: &TierService,
     command: &mut Command,
     access: &BucketAccess,
-) -> Result<Vec<SecretFile>, Failure> {
+) -> Result<Option<SecretFile>, Failure> {
     let spec = &access.spec;
     let credentials = tiers.host.buckets.credentials(access).await?;
     command
@@ -103,12 +106,8 @@ async fn name_bucket(
         .envs([(KEY_ID_VARIABLE, credentials.key_id), (SECRET_VARIABLE, credentials.secret)])
         .envs(credentials.token.map(|token| (TOKEN_VARIABLE, token)));
 
-    let key = tiers.host.buckets.key(access).await?;
-    let mut files = Vec::from_iter(key.map(|key| ("--key-file", key.to_string())));
-    if !spec.authorities_pem.is_empty() {
-        files.push(("--ca-file", spec.authorities_pem.clone()));
-    }
-    Ok(files)
+    let has_authorities = !spec.authorities_pem.is_empty();
+    Ok(has_authorities.then(|| ("--ca-file", spec.authorities_pem.clone())))
 }
 
 /// The path of `vsctl`: the one beside this program, or else the one in `PATH`.

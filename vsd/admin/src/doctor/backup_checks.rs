@@ -7,7 +7,7 @@ use vs_core::{
     unit::DAY_MS,
 };
 use vs_wire::v1;
-use vsd_core_state::meta::table::notes::KnownBackup;
+use vsd_core_state::meta::table::notes::{BackupEncryption, KnownBackup};
 
 use super::check::Check;
 use crate::status::backup_problems::{ago, in_use};
@@ -26,6 +26,34 @@ pub(crate) fn run(tiers: &[v1::Tier], backups: &[KnownBackup], now_ms: u64) -> V
         bucket_versions(tiers, &in_use),
     ];
     checks.into_iter().flatten().collect()
+}
+
+/// Checks that a library which encrypts at rest has no clear backup that its owner has not asked for.
+pub(crate) fn encryption(
+    nodes: &[v1::NodeInfo],
+    backups: &[KnownBackup],
+    now_ms: u64,
+) -> Option<Check> {
+    let in_use = in_use(backups, now_ms);
+    if in_use.is_empty() || !nodes.iter().any(v1::NodeInfo::encrypts_at_rest) {
+        return None;
+    }
+
+    let with = |encryption| in_use.iter().find(|backup| backup.encryption == encryption);
+    if let Some(KnownBackup { place, .. }) = with(Some(BackupEncryption::Missing)) {
+        let detail = format!("the library is encrypted at rest, but its backup in {place} is not");
+        let remedy = format!(
+            "back up to a new place with `--key-file FILE`, or accept it: `vsctl backup create {} --no-encrypt`",
+            shell_quote(place)
+        );
+        return Some(Check::new("backup-encryption", detail).fail_if(true, remedy));
+    }
+
+    let check =
+        Check::new("backup-encryption", "each backup is encrypted, or is clear by your choice");
+    let unknown = with(None)
+        .map(|it| format!("the next backup to {} will tell if it is encrypted", it.place));
+    Some(check.unknown_if(unknown.is_some(), unknown.unwrap_or_default()))
 }
 
 fn backup_files(backups: &[&KnownBackup], now_ms: u64) -> Option<Check> {

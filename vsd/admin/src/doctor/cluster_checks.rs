@@ -81,6 +81,7 @@ pub(crate) async fn run(health: &Health, node: &Node, call: &Call, fix: bool) ->
         .chain([snapshot(health), sink_check::run(&health.sinks.items, wall_ms())])
         .chain(tiers(health))
         .chain(nightly_backup(health))
+        .chain(backup_checks::encryption(&health.status.nodes, &health.backups, wall_ms()))
         .chain(backup_checks::run(&health.status.tiers, &health.backups, wall_ms()))
         .collect()
 }
@@ -92,16 +93,19 @@ fn tiers(health: &Health) -> Option<Check> {
 }
 
 fn nightly_backup(health: &Health) -> Option<Check> {
-    let v1::BackupSchedule { bucket, last_run_ms, .. } = &health.nightly_backup;
-    let place = &bucket.as_ref()?.place;
-    let detail = format!("the last backup to {place} finished {}", ago(*last_run_ms, wall_ms()));
-    let check = health.check(Subject::NightlyBackup, detail);
-    Some(
-        check.unknown_if(
-            *last_run_ms == 0,
-            format!("the first backup to {place} has not finished yet"),
-        ),
-    )
+    let schedules = &health.nightly_backups;
+    let details = schedules.iter().map(|schedule| {
+        let place = schedule.bucket.as_ref().map_or("", |bucket| &bucket.place);
+        match schedule.last_run_ms {
+            0 => format!("the first backup to {place} has not finished yet"),
+            at_ms => format!("the last backup to {place} finished {}", ago(at_ms, wall_ms())),
+        }
+    });
+    let detail = Vec::from_iter(details).join("; ");
+
+    let is_unfinished = schedules.iter().any(|schedule| schedule.last_run_ms == 0);
+    let check = health.check(Subject::NightlyBackup, &detail).unknown_if(is_unfinished, detail);
+    (!schedules.is_empty()).then_some(check)
 }
 
 /// Whether a dead disk costs no more than it must, and whether the owner would hear of it.

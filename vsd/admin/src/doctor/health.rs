@@ -50,7 +50,7 @@ pub struct Health {
     pub jobs: Vec<JobRecord>,
     pub(crate) killed: KilledVideos,
     pub(crate) sinks: v1::Sinks,
-    pub(crate) nightly_backup: v1::BackupSchedule,
+    pub(crate) nightly_backups: Vec<v1::BackupSchedule>,
     events: u64,
 }
 
@@ -77,7 +77,7 @@ impl Health {
             jobs: view.jobs(None, PAGE_ITEMS_MAX)?,
             killed: KilledVideos::find(&view, &catalog, caller)?,
             sinks: sinks::status::describe_all(&view)?,
-            nightly_backup: backup_schedule::describe(&view)?,
+            nightly_backups: backup_schedule::describe_all(&view)?,
             events: view.journal_bounds()?.last.number,
             status,
             cluster,
@@ -201,8 +201,8 @@ impl Health {
         tier::status::metrics(&self.status.tiers, to);
         to.total(
             "cluster_nightly_backup_late",
-            "1 if the nightly backup has failed, or none has finished in two days.",
-            of_nightly(&self.nightly_backup, wall_ms()).is_some().into(),
+            "1 if a nightly backup has failed, or has not finished in two days.",
+            self.nightly_backups.iter().any(|it| of_nightly(it, wall_ms()).is_some()).into(),
         );
 
         if let Some((repair, rebalance)) = &self.moves {

@@ -83,6 +83,14 @@ impl Tiers for Adapter {
         &self,
         _: Request<v1::GetBackupScheduleRequest>,
     ) -> Reply<v1::BackupSchedule> {
-        reply(self.backups.get_backup_schedule().await)
+        let all = self.backups.list_backup_schedules().await;
+        reply(all.map(|all| all.into_iter().next().unwrap_or_default()))
+    }
+
+    async fn list_backup_schedules(
+        &self,
+        _: Request<v1::ListBackupSchedulesRequest>,
+    ) -> Reply<v1::BackupSchedules> {
+        reply(self.backups.list_backup_schedules().await.map(|items| v1::BackupSchedules { items }))
     }
 }

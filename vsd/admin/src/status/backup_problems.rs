@@ -20,11 +20,11 @@ const IN_USE_MS: u64 = 60 * DAY_MS;
 /// Lists the problems. `added_until` counts the videos that were added up to a wall time.
 pub(super) fn find(
     notes: &OperatorNotes,
-    nightly: &v1::BackupSchedule,
+    schedules: &[v1::BackupSchedule],
     added_until: impl Fn(u64) -> usize,
     now_ms: u64,
 ) -> Vec<Problem> {
-    let mut problems = Vec::from_iter(of_nightly(nightly, now_ms));
+    let mut problems = Vec::from_iter(schedules.iter().filter_map(|it| of_nightly(it, now_ms)));
 
     let deadline_ms = now_ms.saturating_sub(BACKUP_AGE_MAX_MS);
     let remedy =
@@ -94,21 +94,23 @@ pub(super) fn of_paused(
 pub(crate) fn of_nightly(nightly: &v1::BackupSchedule, now_ms: u64) -> Option<Problem> {
     let v1::BackupSchedule { bucket, last_run_ms, set_ms, error, .. } = nightly;
     let place = &bucket.as_ref()?.place;
-    let remedy = "`vsctl backup schedule`";
+    let warning = |what| {
+        Problem::warning(Subject::NightlyBackup, what, "`vsctl backup schedule`").about(place)
+    };
 
     if !error.is_empty() {
         let what = format!("the nightly backup to {place} failed {}", ago(*last_run_ms, now_ms));
-        return Some(Problem::warning(Subject::NightlyBackup, what, remedy).with_detail(error));
+        return Some(warning(what).with_detail(error));
     }
     if nightly.is_paused {
         let what = format!("the nightly backup to {place} is paused since the recovery");
-        return Some(Problem::warning(Subject::NightlyBackup, what, remedy));
+        return Some(warning(what));
     }
 
     let age_ms = now_ms.saturating_sub(*last_run_ms.max(set_ms));
     let what =
         format!("no nightly backup to {place} has finished in {}", counted(age_ms / DAY_MS, "day"));
-    (age_ms > NIGHTLY_AGE_MAX_MS).then(|| Problem::warning(Subject::NightlyBackup, what, remedy))
+    (age_ms > NIGHTLY_AGE_MAX_MS).then(|| warning(what))
 }
 
 /// Leaves out the places that were given up. `backups` has the one that was noted last at its end.
@@ -136,7 +138,7 @@ mod tests {
 
     fn subjects(notes: &OperatorNotes, library_days: u64) -> Vec<Subject> {
         let added_until = |at_ms| usize::from(days_ago(library_days) <= at_ms);
-        let problems = find(notes, &v1::BackupSchedule::default(), added_until, NOW_MS);
+        let problems = find(notes, &[], added_until, NOW_MS);
         problems.iter().map(|problem| problem.subject).collect()
     }
 

@@ -126,6 +126,7 @@ impl AdminService {
             status.disk_survival = survival.map(|it| format!("{videos} {it}")).unwrap_or_default();
         }
         if caller.has(Scope::Operate) {
+            status.backups = backup_schedule::statuses(&view, wall_ms())?;
             problems.extend(problems_for_admins(&view, &catalog)?);
             let members = status.nodes.iter().filter(|node| !node.is_removed());
             problems.extend(members.filter_map(problems::of_given_up));
@@ -278,8 +279,12 @@ fn problems_for_admins(view: &View<'_>, catalog: &Catalog) -> Result<Vec<Problem
     let notes = view.notes()?;
     let recovered_ms = view.cluster()?.and_then(|cluster| cluster.recovered_ms);
 
-    let mut problems =
-        backup_problems::find(&notes, &backup_schedule::describe(view)?, added_until, wall_ms());
+    let mut problems = backup_problems::find(
+        &notes,
+        &backup_schedule::describe_all(view)?,
+        added_until,
+        wall_ms(),
+    );
     problems.extend(backup_problems::of_paused(&notes, recovered_ms, wall_ms()));
     problems.extend(problems::of_notifiers(&view.sinks()?));
     problems.extend(problems::of_missing_notifiers(&notes));

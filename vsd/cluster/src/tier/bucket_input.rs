@@ -65,6 +65,7 @@ impl TierService {
         mut access: BucketAccess,
         settings: v1::BucketSettings,
     ) -> Result<BucketInput, Failure> {
+        let key = key_of(&settings)?;
         let old = access.spec;
         access.spec = BucketSpec {
             place: old.place,
@@ -77,9 +78,6 @@ impl TierService {
         };
         check_authorities(&access.spec.authorities_pem)?;
 
-        let key = (!settings.key.is_empty()).then(|| settings.key.try_into()).transpose();
-        let key =
-            key.map_err(|_| Failure::new(ErrorCode::Invalid, "invalid key: expected 32 bytes"))?;
         let credentials =
             settings.credentials.map(|v1::BucketCredentials { key_id, secret, token }| {
                 Credentials { key_id, secret, token }
@@ -110,9 +108,20 @@ impl BucketInput {
             access.credentials =
                 Some(meta.seal(&serde_json::json!(credentials).to_string()).await?);
         }
-        if let Some((key, id)) = self.key.zip(self.key_id()) {
-            access.key = Some(SealedKey { id, secret: meta.seal(&Hash(key).to_string()).await? });
+        if let Some(key) = self.key {
+            access.key = Some(seal_key(meta, key).await?);
         }
         Ok(access)
     }
+}
+
+/// Returns the key that the nodes are to encrypt with, if there is one.
+pub fn key_of(settings: &v1::BucketSettings) -> Result<Option<[u8; 32]>, Failure> {
+    let key = (!settings.key.is_empty()).then(|| settings.key.as_slice().try_into()).transpose();
+    key.map_err(|_| Failure::new(ErrorCode::Invalid, "invalid key: expected 32 bytes"))
+}
+
+pub async fn seal_key(meta: &Meta, key: [u8; 32]) -> Result<SealedKey, Failure> {
+    let id = StorageKey::new(&key).id().to_string();
+    Ok(SealedKey { id, secret: meta.seal(&Hash(key).to_string()).await? })
 }

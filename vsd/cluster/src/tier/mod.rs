@@ -1,7 +1,7 @@
 //! Tiers in the daemon. What is written to a tier, and deleted from it, is decided in
 //! [`vsd_core_cluster::tier`].
 
-pub(crate) mod bucket_input;
+pub mod bucket_input;
 mod cache;
 mod manage;
 mod policy;

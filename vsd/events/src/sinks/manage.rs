@@ -42,7 +42,7 @@ impl EventService {
     }
 
     #[boxed]
-    pub(crate) async fn add_sink(
+    pub async fn add_sink(
         &self,
         call: &Call,
         settings: v1::SinkSettings,

@@ -10,7 +10,6 @@ use vsd_base::{
     boxed,
     poll::{BEAT, next_poll},
 };
-use vsd_core_state::meta::table::tiers::BucketAccess;
 use vsd_meta::Meta;
 
 use super::{
@@ -77,11 +76,13 @@ fn reconcile(
 pub async fn keep_sealing_keys(meta: Meta) {
     loop {
         let sinks = meta.local().view().sinks().into_iter().flatten();
-        let buckets = meta.local().view().buckets().into_iter().flatten();
+        let targets = meta.local().view().backup_targets().into_iter().flatten();
+        let of_backups = targets.flat_map(|target| target.schedule.access.secrets());
         let of_sinks = sinks.flat_map(|sink| [sink.spec.secret, sink.spec.query]).flatten();
         let tiers = meta.local().view().tiers().into_iter().flatten();
-        let of_snapshots = tiers.filter_map(|tier| Some(tier.snapshots.key?.secret));
-        for sealed in of_sinks.chain(buckets.flat_map(BucketAccess::secrets)).chain(of_snapshots) {
+        let of_tiers = tiers
+            .flat_map(|tier| tier.access.secrets().chain(tier.snapshots.key.map(|key| key.secret)));
+        for sealed in of_sinks.chain(of_backups).chain(of_tiers) {
             // Whoever needs the secret reports a key that is lost.
             drop(meta.unseal(&sealed).await);
         }

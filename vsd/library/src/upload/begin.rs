@@ -194,7 +194,9 @@ pub fn access_of(
     if is_restored || !may_repair || !request.viewers.is_empty() {
         caller.require(Need::Scope(Scope::Operate))?;
     }
-    if request.private && view.security()?.is_none() {
+
+    // A restore may mark a video as private, which then holds once the library has accounts.
+    if request.private && request.video.is_empty() && view.security()?.is_none() {
         return Err(Rejection::from(Reason::NotSecured).into());
     }
 

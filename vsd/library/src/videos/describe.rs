@@ -22,6 +22,8 @@ use vsd_core_state::{
             AssetRecord, Directory, FolderRules, IngestStatus, PlaylistKind, PlaylistRecord,
             Principals, Progress, Scope, SettingName, SourceInfo, SourceStream, VideoRecord,
             chats::ChatRecord,
+            notes::Coverage,
+            stamps::RowId,
             streams::{StreamRecord, StreamState},
             tiers::LossCause,
         },
@@ -45,6 +47,20 @@ pub struct DescribeContext<'a> {
     pub(super) rules: FolderRules,
     pub(super) directory: Directory,
     policy: PolicyContext,
+    /// The backups that count, by name. A guest is told of none.
+    backups: Vec<(String, Coverage)>,
+}
+
+impl DescribeContext<'_> {
+    /// Returns the names of the backups that have a video.
+    fn backups_with(&self, view: &View<'_>, video: &VideoRecord) -> Result<Vec<String>, Failure> {
+        if self.backups.is_empty() {
+            return Ok(Vec::new());
+        }
+        let stamp = view.stamp(RowId::video(video.id))?;
+        let with_it = self.backups.iter().filter(|(_, coverage)| coverage.includes(video, &stamp));
+        Ok(with_it.map(|(name, _)| name.clone()).collect())
+    }
 }
 
 impl Library {
@@ -58,6 +74,7 @@ impl Library {
             rules: view.folder_rules()?,
             directory: Directory::default(),
             policy: self.policy_context(view)?,
+            backups: if caller.is_guest() { Vec::new() } else { view.trusted_backups()? },
         })
     }
 
@@ -227,9 +244,12 @@ impl Library {
         let stored_title = Some(&record.title).filter(|stored| **stored != naming.title);
         let recorded = self.date_of(record, &asset);
         let favourites = view.favourites_of(record.id)?;
+        let backups = context.backups_with(view, record)?;
         let tags = record.tags.iter();
         let video = v1::Video {
             is_unchanged: false,
+            is_backed_up: !backups.is_empty(),
+            backups: if context.caller.has(Scope::Operate) { backups } else { Vec::new() },
             id: record.id.to_string(),
             title_parts: Some(naming.title_parts().into()),
             title: naming.title,

@@ -389,7 +389,7 @@ pub fn free_name(view: &View<'_>, playlist: &PlaylistRecord) -> Result<String, F
     Ok(std::iter::once(playlist.name.clone()).chain(numbered).find(is_free).unwrap_or_default())
 }
 
-pub(super) fn open_links(view: &View<'_>, of: &PlaylistRecord) -> Result<usize, Failure> {
+pub fn open_links(view: &View<'_>, of: &PlaylistRecord) -> Result<usize, Failure> {
     if of.is_personal() {
         return Ok(0);
     }

@@ -29,7 +29,7 @@ use vsd_core_cluster::{
     layout::next_layout,
 };
 use vsd_core_state::{
-    access::audit::{subject_of, target_of},
+    access::audit::subject_of,
     meta::{
         Command, CommandEntry, LayoutCache, Txn,
         apply::apply,
@@ -153,9 +153,6 @@ impl Meta {
     pub async fn propose_for(&self, call: &Call, command: Command) -> Result<Response, MetaError> {
         if let Some(subject) = subject_of(&command) {
             call.audit(subject);
-        }
-        if let Some(target) = target_of(&command) {
-            call.add_audit_target(target);
         }
         self.inner.proposals.propose(call.origin, command).await
     }

@@ -8,7 +8,7 @@ use vs_export::{
     tables::{FolderViewers, RemovedSource, SavedPlaylist},
 };
 use vs_library::folder::{FOLDER_TAG, FolderPath};
-use vsd_admin::backup::{folders, playlists};
+use vsd_admin::backup::tables::{folders, playlists};
 use vsd_cluster::journal::replayed::ReplayedHistory;
 use vsd_core_cluster::journal::{
     histories::{Ancestry, videos_only_in},
@@ -221,8 +221,7 @@ impl Listing {
         if !self.has_library_tables() {
             return Ok(Vec::new());
         }
-        let saved = folders::save(&View::new(&self.histories[0].tables()))?;
-        Ok(saved.into_iter().map(Into::into).collect())
+        folders::saved_rules(&View::new(&self.histories[0].tables()))
     }
 
     pub(super) fn playlists(&self) -> Result<Vec<SavedPlaylist>, Failure> {
@@ -234,7 +233,7 @@ impl Listing {
         let view = View::new(&tables);
         let mut all = Vec::new();
         for record in view.playlists()? {
-            let mut playlist = SavedPlaylist::from(playlists::saved_playlist(&view, record)?);
+            let mut playlist = playlists::saved_playlist(&view, &record)?;
             if self.has_accounts && !self.are_viewers_known {
                 playlist.viewers = Some(Vec::new());
             }
