@@ -17,6 +17,7 @@ use vs_export::{
     index::ExportOrigin,
     names::paths_by_title,
     salvage::salvaged_name,
+    tables::{FOLDER_RULES, PLAYLISTS, REMOVED_SOURCES},
     written_files::{
         Content, Destination, TakenPaths, content_of, create_beside, file_error, publish,
     },
@@ -27,12 +28,14 @@ use vsctl_base::context::Context;
 
 use crate::{
     export::describe::{WrittenVideo, finish},
-    format::contents::{Backup, Record, SalvagedTrack, TrackFile},
+    format::{
+        contents::{Backup, Record, SalvagedTrack, TrackFile},
+        tables::Tables,
+    },
     joined::join_tracks_of,
     medium::scratch::Scratch,
     report::{Outcome, Report, Status},
     selection::Selection,
-    tables::{access_file::SavedAccess, playlists, sources},
     verify::check_whole,
 };
 
@@ -85,7 +88,9 @@ pub async fn run(
         report.add_unreadable(&backup.unreadable);
     }
     if let Some(export) = extractor.export {
-        finish(export, playlists::read(backup)?, sources::read(backup)?, report, context)?;
+        let tables = Tables::read(backup);
+        let playlists = tables.require(PLAYLISTS)?.values()?;
+        finish(export, playlists, tables.require(REMOVED_SOURCES)?.values()?, report, context)?;
     }
     Ok(selected.incompleteness(context))
 }
@@ -97,7 +102,7 @@ fn open_export<'a>(
     to: &'a Path,
     context: &'a Context,
 ) -> Result<ExportFolder<'a>, Failure> {
-    let folders = SavedAccess::read(backup)?.map(|access| access.folders).unwrap_or_default();
+    let folders = Tables::read(backup).require(FOLDER_RULES)?.values()?;
     let origin =
         ExportOrigin { cluster: backup.header.cluster.clone(), account: None, is_given_up: false };
 

@@ -28,8 +28,8 @@ pub(crate) async fn join_tracks_of(
 ) -> Result<PathBuf, Failure> {
     let mut tracks = Vec::new();
     for file in record.files.iter().filter(|file| !file.is_sidecar) {
-        // What comes from a bucket is verified as it is fetched.
-        if !backup.medium.is_bucket() && !backup.is_intact(file).await? {
+        // What is fetched or decrypted first is verified on its way.
+        if backup.medium.has_plain_files() && !backup.is_intact(file).await? {
             return Err(damaged_or_missing(&backup.root.join(&file.path)));
         }
         let path = local_track(backup, file, scratch).await?;

@@ -15,6 +15,8 @@ pub(crate) struct BackupRegistration {
     pub backup: Option<v1::KnownBackup>,
     /// When it last heard that a backup to any place was completed.
     completed_at_ms: u64,
+    /// The tables that it saves and restores, in the order of a restore.
+    pub(crate) tables: Vec<v1::BackupTable>,
 }
 
 impl BackupRegistration {
@@ -29,6 +31,7 @@ impl BackupRegistration {
             },
             backup: list.items.into_iter().find(|backup| backup.place == place),
             completed_at_ms: list.completed_at_ms,
+            tables: list.tables,
         })
     }
 
@@ -81,6 +84,7 @@ mod tests {
                 has_ended: true,
                 missing: Vec::new(),
                 access: AccessOutcome::NotNeeded,
+                inventory_ms: None,
             }),
             ..Header::default()
         }
@@ -88,7 +92,7 @@ mod tests {
 
     fn library((number, began_at_ms): (u64, u64), completed_at_ms: u64) -> BackupRegistration {
         let incarnation = Incarnation { number, began_at_ms };
-        BackupRegistration { incarnation, backup: None, completed_at_ms }
+        BackupRegistration { incarnation, backup: None, completed_at_ms, tables: Vec::new() }
     }
 
     #[test]

@@ -35,6 +35,8 @@ pub enum Status {
     Present,
     /// `restore`: the library has it in the trash, where it stays.
     Trashed,
+    /// `restore`: the library has purged it, and the user has not asked for it.
+    Skipped,
     /// Any command: an error is reported for it at the end of the run.
     Failed,
 }
@@ -57,6 +59,7 @@ impl Status {
             Self::Exported => "exported",
             Self::Present => "present",
             Self::Trashed => "trashed",
+            Self::Skipped => "skipped",
             Self::Failed => "failed",
         }
     }

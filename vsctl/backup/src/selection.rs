@@ -4,18 +4,15 @@ use std::collections::BTreeMap;
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    text::{counted, sanitize},
+    text::{counted, fold, sanitize},
 };
 use vs_json::values::timestamp;
 use vsctl_base::context::Context;
 
-use crate::{
-    format::{
-        contents::{Backup, Record},
-        history::History,
-        runs::Run,
-    },
-    tables::access_file::SavedAccess,
+use crate::format::{
+    contents::{Backup, Record},
+    history::History,
+    runs::Run,
 };
 
 #[derive(Debug, Default)]
@@ -32,6 +29,20 @@ impl Selection {
     /// Whether it stands for the whole library as the last run has left it.
     pub fn is_whole_backup(&self) -> bool {
         self.videos.is_empty() && self.at.is_none()
+    }
+
+    /// Lists the videos whose titles have all words of a name, if that is no id or title of the backup.
+    pub fn matches_by_words<'b>(backup: &'b Backup, name: &str) -> Vec<&'b Record> {
+        if backup.records.values().any(|record| record.is_named(name)) {
+            return Vec::new();
+        }
+
+        let words = Vec::from_iter(name.split_whitespace().map(fold));
+        let has_words = |record: &&Record| {
+            let title = fold(&record.title);
+            !words.is_empty() && words.iter().all(|word| title.contains(word))
+        };
+        backup.records.values().filter(has_words).collect()
     }
 
     /// Applies it to a backup. Fails if that has no run as old as `--at`.
@@ -122,14 +133,9 @@ impl Selected<'_> {
         };
         history.unreadable.values().for_each(|failure| warn_of_history(failure, context));
 
-        let has_accounts = backup.medium.exists(&SavedAccess::path(backup))
-            || backup
-                .records
-                .values()
-                .any(|record| !record.owner.is_empty() || record.viewers.is_some());
         let formers = backup.records.values().flat_map(|current| history.former_contents(current));
         let by_id: BTreeMap<_, _> = formers
-            .map(|record| record.as_former_file(has_accounts))
+            .map(|record| record.as_former_file())
             .map(|record| (record.id, record))
             .collect();
 
@@ -144,7 +150,8 @@ impl Selected<'_> {
         if let Err(incomplete) = self.check_complete(context) {
             failure = failure.because(incomplete.what);
         }
-        failure.hint("`vsctl backup verify DIR -o wide` lists them")
+        failure
+            .hint(format!("`vsctl backup ls {} --videos` lists them", self.backup.medium.arguments))
     }
 
     /// What to fail with at the end, if the backup is not complete. That is only worth a warning if

@@ -6,7 +6,6 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::VideoId,
 };
-use vs_export::tables::{FolderViewers, SavedPlaylist};
 use vs_wire::v1;
 use vsctl_base::{calls::find_cluster, context::Context};
 
@@ -15,14 +14,14 @@ use crate::{
         contents::{Backup, Record, TrackFile},
         history::History,
         reading::Reading,
+        row_history::RowHistory,
+        rows::LINKS,
+        tables::Tables,
     },
     known::{self, BackupRegistration},
     medium::files::damaged_or_missing,
     report::{Outcome, Report, Status},
-    tables::{
-        access::shortfall, access_file::SavedAccess, channels, node_rows, notifiers, playlists,
-        sinks, sources, table::RowHistory, watching,
-    },
+    tables::save::{shortfall, summary},
 };
 
 /// How long a library that may not be there is waited for.
@@ -41,25 +40,14 @@ pub async fn run(
     }
 
     let incomplete = backup.check_complete(context).err();
+    let tables = Tables::read(backup);
+    print_accounts(backup, &tables, context);
+
     // A file that only another user may read is not damaged.
-    let unreadable = [
-        watching::read(backup).err(),
-        sinks::read(backup).err(),
-        notifiers::read(backup).err(),
-        channels::read(backup).err(),
-        playlists::read(backup).err(),
-        sources::read(backup).err(),
-        node_rows::read(backup).err(),
-    ];
-    let damaged = unreadable
-        .into_iter()
-        .flatten()
-        .chain(unreadable_row_histories(backup))
-        .find(|failure| failure.code != ErrorCode::LocalFile);
-    let access = check_access(backup, context).err().or(damaged);
-    let access = access.or(history.unreadable.into_values().next());
     let mut failures = report.failures.clone();
-    failures.extend(access);
+    failures.extend(tables.damage().cloned());
+    failures.extend(RowHistory::read(backup).err().filter(|it| it.code != ErrorCode::LocalFile));
+    failures.extend(history.unreadable.into_values().next());
     if !backup.has_header {
         failures
             .push(Failure::new(ErrorCode::Integrity, "the settings file backup.json is missing"));
@@ -136,23 +124,16 @@ async fn note_result(backup: &Backup, damaged: BTreeSet<VideoId>, context: &Cont
     drop(tokio::time::timeout(LIBRARY_TIMEOUT, Box::pin(tell_library)).await);
 }
 
-/// Checks the file of accounts and links, and prints what it holds or what is missing from it.
-fn check_access(backup: &Backup, context: &Context) -> Result<(), Failure> {
-    let saved = match SavedAccess::read(backup) {
-        // Only the user who saved the file may read it, so this is no damage.
-        Err(failure) if failure.code == ErrorCode::LocalFile => {
-            context.ui.message(&format!("! cannot check accounts and links: {}", failure.what));
-            return Ok(());
-        }
-        saved => saved?,
-    };
-
-    match (shortfall(backup, saved.as_ref(), context), saved) {
-        (Some(shortfall), _) => context.ui.message(&format!("! {shortfall}")),
-        (None, Some(saved)) => context.ui.message(&format!("✓ {}", saved.summary())),
-        (None, None) => {}
+/// Prints what the backup has of accounts and links, or what it is missing.
+fn print_accounts(backup: &Backup, tables: &Tables, context: &Context) {
+    let links = tables.by_name.get(LINKS).map(|links| &links.table);
+    if let Some(denied) = tables.failures.iter().find(|it| it.code == ErrorCode::LocalFile) {
+        context.ui.message(&format!("! cannot check accounts and links: {}", denied.what));
+    } else if let Some(shortfall) = shortfall(backup, tables, context) {
+        context.ui.message(&format!("! {shortfall}"));
+    } else if let Some(summary) = tables.accounts().and_then(|it| summary(&it.table, links)) {
+        context.ui.message(&format!("✓ {summary}"));
     }
-    Ok(())
 }
 
 /// Checks files against their SHA-256, and returns their total size.
@@ -173,15 +154,4 @@ pub(crate) fn check_whole(record: &Record) -> Result<(), Failure> {
     }
     let what = format!("the backup is missing its {}", missing.join(" and its "));
     Err(Failure::new(ErrorCode::Integrity, what))
-}
-
-pub(crate) fn unreadable_row_histories(backup: &Backup) -> Vec<Failure> {
-    [
-        RowHistory::<SavedPlaylist>::read(backup).err(),
-        RowHistory::<channels::SavedChannel>::read(backup).err(),
-        RowHistory::<FolderViewers>::read(backup).err(),
-    ]
-    .into_iter()
-    .flatten()
-    .collect()
 }

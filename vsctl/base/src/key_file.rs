@@ -46,6 +46,17 @@ impl KeyFile {
         StorageKey::new(&self.secret)
     }
 
+    /// Saves a new key, and says in any case that the place cannot be read without it.
+    pub fn save_for_new_place(&self, place: &str, context: &Context) -> Result<(), Failure> {
+        if self.is_saved {
+            let path = shell_quote_path(&self.path);
+            context.ui.message(&format!(
+                "keep a copy of {path} off-site: nothing in {place} can be read without it"
+            ));
+        }
+        self.save(place, context)
+    }
+
     /// Makes a new key durable, in a file that only its owner can read.
     pub fn save(&self, place: &str, context: &Context) -> Result<(), Failure> {
         if self.is_saved {

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use vs_core::limit::SHORT_ID_CHARS;
 use vs_core::unit::duration_in_words;
-use vs_wire::v1;
 
 /// The first characters of an id, as tables and messages show it.
 pub fn short_id(id: &str) -> String {
@@ -21,18 +20,4 @@ pub fn truncation_note(duration_ms: u64, missing_ms: u64) -> Option<String> {
 /// A hash from the wire in hexadecimal; empty if it is invalid.
 pub fn hash_text(bytes: &[u8]) -> String {
     vs_wire::hash_from_wire(bytes).map_or_else(|_| String::new(), |hash| hash.to_string())
-}
-
-/// What a sink from a backup needs before it delivers.
-pub fn how_to_start(sink: &v1::Sink) -> String {
-    let name = &sink.name;
-    let resume = format!("`vsctl sink resume {name}`");
-    if !sink.uses_secret {
-        return format!("! sink {name} is paused: {resume}");
-    }
-
-    let url = if sink.url.ends_with("?...") { " --url URL" } else { "" };
-    format!(
-        "! sink {name} needs its secret again: `vsctl sink set {name}{url} --secret-file FILE`, then {resume}"
-    )
 }

@@ -167,6 +167,7 @@ impl Console {
         let counts = RowCounts {
             problems: rows(Pane::Problems).max(usize::from(has_problem_filter)),
             nodes: nodes.len(),
+            backups: self.data.status.backups.len(),
             silent_nodes: nodes.iter().filter(|node| !node.status().is_up()).count(),
             members_or_disks: rows(Pane::Consensus).max(rows(Pane::Disks)),
             jobs_or_viewers: rows(Pane::Jobs).max(rows(Pane::Watching)),

@@ -31,6 +31,8 @@ pub(crate) struct RowCounts {
     pub(crate) members_or_disks: usize,
     /// The longer of the jobs and the viewers.
     pub(crate) jobs_or_viewers: usize,
+    /// With any, the header gets a second line.
+    pub(crate) backups: usize,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -76,9 +78,13 @@ fn split_columns(area: Rect, left_percent: u16) -> [Rect; 2] {
 
 impl Areas {
     pub(crate) fn new(screen: Rect, view: &View, rows: RowCounts) -> Self {
-        let [header, body, footer] =
-            Layout::vertical([Constraint::Length(1), Constraint::Fill(1), Constraint::Length(1)])
-                .areas(screen);
+        let header_lines = if rows.backups > 0 { 2 } else { 1 };
+        let [header, body, footer] = Layout::vertical([
+            Constraint::Length(header_lines),
+            Constraint::Fill(1),
+            Constraint::Length(1),
+        ])
+        .areas(screen);
         let mut areas = Self { header, footer, body, ..Self::default() };
 
         if view.is_enlarged {

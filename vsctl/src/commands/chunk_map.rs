@@ -140,5 +140,9 @@ fn print(video: &v1::Video, map: &ChunkMap, clears_screen: bool, app: &App) -> a
         return Ok(());
     }
 
-    output::write(&draw(video, map, &app.style))
+    output::write(&format!(
+        "{}backups: {}\n",
+        draw(video, map, &app.style),
+        video.backups_in_words()
+    ))
 }

@@ -206,6 +206,7 @@ fn render_text(video: &Value, style: &Style) -> String {
     if video["redundancy"].is_object() {
         lines.extend(redundancy_lines(&video["redundancy"]));
     }
+    lines.push(format!("  backups     {}", backups_text(video)));
     if video["source"].is_object() {
         lines.extend(source_lines(&video["source"], style));
     }
@@ -223,6 +224,15 @@ fn render_text(video: &Value, style: &Style) -> String {
         lines.push(format!("  mark        {} from {from} to {to}", text(mark, "kind")));
     }
     lines.join("\n") + "\n"
+}
+
+/// Only operators are told which backups have a video.
+fn backups_text(video: &Value) -> String {
+    match video["backups"].as_array() {
+        Some(names) if !names.is_empty() => human::comma_separated(video, "backups"),
+        _ if video["backed_up"] == true => "yes".to_owned(),
+        _ => "none".to_owned(),
+    }
 }
 
 fn redundancy_lines(redundancy: &Value) -> Vec<String> {

@@ -68,6 +68,19 @@ row! {
         notes: Vec<String> = answer.notes.clone(),
         age_ms: Option<u64> = answer.age_ms,
         space: SpaceRow = SpaceRow::new(answer, answer.space.unwrap_or_default()),
+        /// For operators: the backups that are in use, the most recent first.
+        backups: Vec<BackupRow> = answer.backups.iter().map(BackupRow::new).collect(),
+    }
+}
+
+row! {
+    struct BackupRow(backup: &v1::BackupStatus) {
+        name: String = backup.name.clone(),
+        place: String = backup.place.clone(),
+        last_run_at: Option<Timestamp> = timestamp(backup.run_at_ms),
+        /// How many videos it does not have. Null if that is not known, or if it is damaged.
+        missing_videos: Option<u64> = backup.missing_videos,
+        damaged: bool = backup.is_damaged,
     }
 }
 
@@ -100,10 +113,17 @@ async fn show(consistency: i32, app: &App) -> anyhow::Result<()> {
     let row =
         StatusRow::new(&answer, app.cluster().addr(), rows_with_latency(&answer.nodes, app).await);
     let cluster = answer.cluster.unwrap_or_default();
-    output::item(&app.style, &STATUS, &row, |row, style| render_text(row, &cluster, style))
+    output::item(&app.style, &STATUS, &row, |row, style| {
+        render_text(row, &cluster, &answer.backups, style)
+    })
 }
 
-fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String {
+fn render_text(
+    row: &Value,
+    cluster: &v1::ClusterState,
+    backups: &[v1::BackupStatus],
+    style: &Style,
+) -> String {
     let up = human::time_ms(row, "started_at").map(|at| style.now_ms.saturating_sub(at));
     let up = up.map_or_else(String::new, |ms| {
         format!("  up {}", rough_duration_in_words(Duration::from_millis(ms)))
@@ -133,6 +153,8 @@ fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String
                 .to_owned(),
         );
     }
+    lines
+        .extend(backups.iter().map(|backup| format!("backup    {}", backup.summary(style.now_ms))));
     lines.push(format!("uploads   {} in flight", number(row, "open_sessions")));
 
     let mut text = lines.join("\n") + "\n\n" + &output::table(style, &NODES, &nodes);
@@ -229,6 +251,12 @@ mod tests {
                 ..Default::default()
             }),
             notes: vec!["replicas: 3 wanted, 1 node".to_owned()],
+            backups: vec![v1::BackupStatus {
+                name: "usb".to_owned(),
+                run_at_ms: 1_700_000_000_000,
+                missing_videos: Some(2),
+                ..Default::default()
+            }],
             ..Default::default()
         };
         let node = |(id, state): (u64, &str)| {
@@ -248,6 +276,7 @@ uploaded  1.0 GiB
 stored    9.0 GiB = 2.0 GiB playable tracks + 1.0 GiB for originals + 6.0 GiB copies and parity
 on disk   0 B = 0 B chunks + 0 B metadata + 0 B reserves
 free      0 B for chunks, of 0 B total
+backup    usb 3 minutes ago, 2 videos not in it
 uploads   0 in flight
 
 NODE  ADDR  ROLES  ZONE  STATE       DISK  CHUNKS  LATENCY  VERSION
@@ -258,7 +287,12 @@ n3    –            –     down           –       –        –  –
 ! replicas: 3 wanted, 1 node
 ";
         assert_eq!(
-            render_text(&row, &answer.cluster.unwrap(), &test_style(OutputFormat::Table)),
+            render_text(
+                &row,
+                &answer.cluster.unwrap(),
+                &answer.backups,
+                &test_style(OutputFormat::Table)
+            ),
             expected
         );
     }

@@ -221,12 +221,17 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
             app.query(v1::VideoRef { video, dry_run: true, with_related: false }, call).await?;
         let size = human::bytes(&app.style, planned.logical_bytes);
         let named = format!("{} ({}, {size})", sanitize(&planned.title), short_id(&planned.id));
+        let backups = match (planned.is_backed_up, planned.backups.is_empty()) {
+            (false, _) => "it is in no backup".to_owned(),
+            (true, true) => "it stays in a backup until that is pruned".to_owned(),
+            (true, false) => format!("it stays in {} until pruned", planned.backups_in_words()),
+        };
         if app.dry_run {
-            app.ui.plan(&format!("plan: permanently purge {named}"));
+            app.ui.plan(&format!("plan: permanently purge {named}\n  {backups}"));
             return Ok(planned);
         }
 
-        app.ui.confirm(&format!("permanently purge {named}?")).await?;
+        app.ui.confirm(&format!("{backups}; permanently purge {named}?")).await?;
         // The video is purged by its id, because another one may have the name by now.
         let request = v1::VideoRef { video: planned.id, dry_run: false, with_related: false };
         let purged = app.mutate(request, call).await?;
@@ -234,7 +239,7 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
         let space = reclaim_line(&purged, app, |size, delay| {
             format!("{size} of disk space will be freed {delay}")
         });
-        app.ui.message(&format!("✓ purged {named}{space}"));
+        app.ui.message(&format!("✓ purged {named}{space}\n  {backups}"));
         Ok(purged)
     })
     .await

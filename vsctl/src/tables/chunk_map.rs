@@ -42,6 +42,9 @@ pub(crate) struct MapDocument {
     items: Vec<PlaceRow>,
     /// As in any list. A map has only one page.
     next: Option<String>,
+    backed_up: bool,
+    /// For operators: the backups that have the video.
+    backups: Vec<String>,
 }
 
 impl MapDocument {
@@ -58,6 +61,8 @@ impl MapDocument {
             unreadable: ranges_of(&map.unreadable, map),
             items: map.rows.iter().map(|row| PlaceRow::new(row, map)).collect(),
             next: None,
+            backed_up: video.is_backed_up,
+            backups: video.backups.clone(),
         }
     }
 }

@@ -118,6 +118,7 @@ row! {
         next_run_at: Option<Timestamp> = timestamp(schedule.next_run_ms),
         error: Option<String> = non_empty(&schedule.error),
         node: Option<String> = schedule.node.map(node_name),
+        name: String = schedule.name.clone(),
     }
 }
 
@@ -125,6 +126,7 @@ pub(crate) static SCHEDULES: Schema = Schema {
     id: "place",
     keys: keys::<ScheduleRow>,
     columns: &[
+        Column::text("name", "NAME").essential(),
         Column::text("place", "PLACE").elastic(),
         Column::text("at", "AT"),
         Column::text("node", "NODE").wide(),

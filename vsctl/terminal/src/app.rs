@@ -145,6 +145,11 @@ impl App {
             && io::stdout().is_terminal()
     }
 
+    /// Asks for one line of text.
+    pub async fn ask_line(&self, prompt: &str) -> String {
+        read_answer(prompt).await.trim().to_owned()
+    }
+
     /// Shows numbered options below a heading, and returns the index of the one that the user picks.
     pub async fn choose(&self, heading: &str, options: &[String]) -> Result<usize, Failure> {
         let mut prompt = format!("{heading}\n");

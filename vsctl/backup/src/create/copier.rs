@@ -29,12 +29,12 @@ use crate::{
         chat::SavedChat,
         contents::{Backup, Record, SavedDay, TrackFile},
         history::History,
+        inventory::{Inventory, VideoState},
         last_run::MissingVideo,
         of_manifest::{describe_without_original, needed_tracks, record_of, track_file},
     },
     report::{Outcome, Report, Status},
     restore::sidecars,
-    tables::access,
 };
 
 #[derive(Debug)]
@@ -50,7 +50,7 @@ pub(crate) struct Copier<'a> {
     reads_all: bool,
     /// The videos that were copied without a failure.
     copied: BTreeSet<VideoId>,
-    /// The paths of the files of all runs, in lower case.
+    /// With `--as-files`: the paths of the files of all runs, in lower case.
     taken: HashSet<String>,
 }
 
@@ -119,7 +119,8 @@ impl<'a> Copier<'a> {
         reads_all: bool,
         context: &'a Context,
     ) -> Self {
-        let used = history.used_files(&backup);
+        let used =
+            if backup.header.as_files { history.used_files(&backup) } else { BTreeSet::new() };
         let relative = used.iter().filter_map(|path| path.strip_prefix(&backup.root).ok());
         let taken = relative.map(lower_case).collect();
         let run_ms = history.runs.next_time_ms(context.began_at_ms);
@@ -135,20 +136,28 @@ impl<'a> Copier<'a> {
         }
     }
 
-    /// A full disk or a failing store ends the run. After any other failure it goes on with the next
-    /// video. Returns the videos that have failed.
+    /// Copies the wanted videos, and notes in the inventory which are saved. A full disk or a failing store ends the run.
+    /// After any other failure it goes on with the next video. Returns the videos that have failed.
     pub(crate) async fn copy_videos(
         &mut self,
         wanted: Vec<MissingVideo>,
+        inventory: &mut Inventory,
+        removed_accounts: &[String],
         report: &mut Report<'_>,
     ) -> Result<Vec<MissingVideo>, Failure> {
-        let removed_accounts = access::marked_as_removed(&self.backup);
         let mut failed = Vec::new();
         for video in wanted {
-            let outcome = match Box::pin(self.copy_video(video.id, &removed_accounts)).await {
-                Err(failure) if self.ends_run(&failure) => return Err(failure),
-                outcome => outcome,
+            let is_unchanged = inventory.videos[&video.id].state == VideoState::Saved;
+            let outcome = if is_unchanged && self.has_all_files(video.id).await? {
+                Ok(Outcome::without_bytes(Status::Unchanged))
+            } else {
+                match Box::pin(self.copy_video(video.id, removed_accounts)).await {
+                    Err(failure) if self.ends_run(&failure) => return Err(failure),
+                    outcome => outcome,
+                }
             };
+
+            inventory.set_saved(video.id, outcome.is_ok());
             if outcome.is_ok() {
                 self.copied.insert(video.id);
             } else {
@@ -157,6 +166,28 @@ impl<'a> Copier<'a> {
             report.add(video.id, &video.title, outcome);
         }
         Ok(failed)
+    }
+
+    /// Whether a video has its record and its files, so that the library need not be asked. The files are read only if
+    /// the video is in this run's share.
+    async fn has_all_files(&self, id: VideoId) -> Result<bool, Failure> {
+        let record = self.backup.records.get(&id).filter(|record| !record.is_removed);
+        let Some(record) = record else { return Ok(false) };
+
+        // No record names the files for media centres, so only the library can tell whether one is missing.
+        let is_due = self.to_read.contains(&id);
+        if is_due && self.backup.header.as_files {
+            return Ok(false);
+        }
+
+        for file in &record.files {
+            let has_length =
+                self.backup.medium.has_length(&self.backup.root.join(&file.path), file.bytes);
+            if !has_length || (is_due && !self.is_readable(file).await?) {
+                return Ok(false);
+            }
+        }
+        Ok(true)
     }
 
     fn ends_run(&self, failure: &Failure) -> bool {

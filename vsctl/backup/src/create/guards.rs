@@ -9,6 +9,7 @@ use vs_client::{
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{NodeId, VideoId},
+    limit::PAGE_ITEMS_MAX,
     text::{counted, sanitize},
 };
 use vs_json::filter::Filter;
@@ -16,10 +17,13 @@ use vs_wire::v1;
 use vsctl_base::{calls::all_videos, context::Context};
 
 use crate::{
-    format::contents::{Backup, LogPosition},
+    format::{
+        contents::{Backup, LogPosition},
+        tables::Tables,
+    },
     known::BackupRegistration,
-    medium::files::Medium,
-    tables::access,
+    medium::{files::Medium, place::BackupPlace},
+    tables::restore::TableRestore,
 };
 
 /// An empty folder where the library had a backup is most likely a disk that is not mounted.
@@ -101,22 +105,45 @@ pub(crate) async fn check_not_rolled_back(
     }
 }
 
+/// Runs the checks for a backup that another library has written, all or in part.
+pub(crate) async fn check_takeover(
+    backup: &Backup,
+    tables: &Tables,
+    library: &BackupRegistration,
+    cluster: &str,
+    context: &Context,
+) -> Result<(), Failure> {
+    let mut videos = Vec::new();
+    if backup.header.cluster != cluster && Backup::exists(&backup.medium) {
+        videos = all_videos(&Filter::default(), context).await?;
+        let listed = videos.iter().flat_map(|video| video.id.parse()).collect();
+        check_same_library(backup, &listed, context).await?;
+        check_keeps_list_of_missing(backup, &listed)?;
+    }
+
+    // An operator's runs leave the accounts of the other library in place.
+    let has_foreign_accounts = tables.accounts().is_some_and(|it| it.origin.cluster != cluster);
+    let has_unrestored = has_foreign_accounts
+        && TableRestore::new(backup, tables, library, cluster, context)
+            .await?
+            .has_unrestored()
+            .await?;
+    check_restore_finished(backup, &videos, has_unrestored)
+}
+
 /// Another cluster may continue a backup only if it has the videos of that backup, as it does after
 /// a restore.
-pub(crate) async fn check_same_library(
+async fn check_same_library(
     backup: &Backup,
-    cluster: &str,
     listed: &BTreeSet<VideoId>,
     context: &Context,
 ) -> Result<(), Failure> {
-    if backup.header.cluster == cluster {
-        return Ok(());
-    }
-
     // A restored video may have been trashed since, and another restore would leave it there.
     let trashed = all_videos(&Filter::parse("status=trashed")?, context).await?;
     let mut listed = listed.clone();
     listed.extend(trashed.iter().flat_map(|video| video.id.parse::<VideoId>()));
+
+    listed.extend(purged_here(backup, &listed, context).await?);
 
     // A restore leaves out the removed videos, so they are not expected of a library that has at
     // least one video of the backup.
@@ -139,18 +166,40 @@ pub(crate) async fn check_same_library(
         .hint(format!("use another folder, or run `vsctl backup restore {folder}` first")))
 }
 
+/// Lists the videos of a backup that the library has had and purged. No restore would bring them back.
+async fn purged_here(
+    backup: &Backup,
+    listed: &BTreeSet<VideoId>,
+    context: &Context,
+) -> Result<Vec<VideoId>, Failure> {
+    let absent = Vec::from_iter(backup.ids().filter(|id| !listed.contains(id)));
+
+    let mut purged = Vec::new();
+    for page in absent.chunks(PAGE_ITEMS_MAX as usize) {
+        let videos =
+            page.iter().map(|id| v1::SavedVideo { id: id.to_string(), ..Default::default() });
+        let request = v1::JudgeVideosRequest { source: None, videos: videos.collect() };
+        let judged = context.query(request, rpc!(backup.judge_videos)).await?.items;
+
+        let judged = page.iter().zip(judged);
+        purged.extend(
+            judged.filter(|(_, it)| it.verdict() == v1::VideoVerdict::Removed).map(|(id, _)| *id),
+        );
+    }
+    Ok(purged)
+}
+
 /// A library that was restored from an incomplete backup would make it look complete, and erase the
 /// only list of the videos that are missing.
 pub(crate) fn check_keeps_list_of_missing(
     backup: &Backup,
-    cluster: &str,
     listed: &BTreeSet<VideoId>,
 ) -> Result<(), Failure> {
     let missing = backup.header.last_run.iter().flat_map(|run| &run.missing);
     let nowhere = missing
         .filter(|video| !listed.contains(&video.id) && !backup.records.contains_key(&video.id))
         .count();
-    if backup.header.cluster == cluster || nowhere == 0 {
+    if nowhere == 0 {
         return Ok(());
     }
 
@@ -165,21 +214,16 @@ pub(crate) fn check_keeps_list_of_missing(
 
 /// A library that was restored from this backup without its accounts would overwrite the only
 /// record of them.
-pub(crate) async fn check_restore_finished(
+fn check_restore_finished(
     backup: &Backup,
-    cluster: &str,
     videos: &[v1::Video],
-    context: &Context,
+    has_unrestored: bool,
 ) -> Result<(), Failure> {
     let has_lost_owner = |video: &&v1::Video| {
         let record = video.id.parse().ok().and_then(|id| backup.records.get(&id));
         video.owner.is_empty() && record.is_some_and(|record| !record.owner.is_empty())
     };
-    let without_owner = if backup.header.cluster == cluster {
-        0
-    } else {
-        videos.iter().filter(has_lost_owner).count()
-    };
+    let without_owner = videos.iter().filter(has_lost_owner).count();
 
     let (why, way_out) = if without_owner > 0 {
         let subject = match without_owner {
@@ -190,7 +234,7 @@ pub(crate) async fn check_restore_finished(
             "{subject} an owner in the backup but not here: the accounts were not restored"
         );
         (why, ", or `vsctl video owner`")
-    } else if access::has_unrestored(backup, cluster, context).await? {
+    } else if has_unrestored {
         ("it has accounts or links that were never restored here".to_owned(), "")
     } else {
         return Ok(());
@@ -217,4 +261,18 @@ pub(crate) fn check_same_naming(backup: &Backup, as_files: bool) -> Result<(), F
         .hint("use another folder"));
     }
     Ok(())
+}
+
+/// A library that encrypts at rest begins a clear backup only if the user says so.
+pub(crate) async fn check_may_begin_clear(
+    place: &BackupPlace,
+    context: &Context,
+) -> Result<(), Failure> {
+    if !context.status().await?.nodes.iter().any(v1::NodeInfo::encrypts_at_rest)
+        || place.has_backup().await?
+    {
+        return Ok(());
+    }
+    Err(Failure::new(ErrorCode::Invalid, "the library is encrypted at rest, but the backup would not be")
+        .hint("add `--key-file FILE`, and keep that file elsewhere; or add `--no-encrypt` or `--as-files`"))
 }

@@ -1,16 +1,11 @@
 //! `backup create --heal`: gives damaged videos their content again. Unlike a restore, it brings back no
 //! video, detail, account or setting.
 
-use std::sync::OnceLock;
-
 use vs_core::{error::Failure, text::sanitize};
 use vsctl_base::context::Context;
 use vsctl_transfer::upload::healable::fetch_healable;
 
-use crate::{
-    format::contents::Backup,
-    restore::{action::PresentVideos, restorer::Restorer},
-};
+use crate::{format::contents::Backup, restore::restorer::Restorer};
 
 /// Heals what the backup can. Returns the failures of single videos, which leave the backup complete.
 pub async fn run(backup: &Backup, context: &Context) -> Result<Vec<Failure>, Failure> {
@@ -25,19 +20,7 @@ pub async fn run(backup: &Backup, context: &Context) -> Result<Vec<Failure>, Fai
         return Ok(Vec::new());
     }
 
-    let restorer = Restorer {
-        backup,
-        cluster: backup.header.cluster.clone(),
-        accounts: None,
-        tiers: Vec::new(),
-        present: PresentVideos::Keep,
-        edited: None,
-        resumes_uploads: false,
-        may_assign_accounts: false,
-        restored_accounts: &[],
-        last_run: OnceLock::new(),
-        context,
-    };
+    let restorer = Restorer::for_healing(backup, context);
 
     let mut failures = Vec::new();
     for video in &healable.items {
@@ -52,6 +35,12 @@ pub async fn run(backup: &Backup, context: &Context) -> Result<Vec<Failure>, Fai
         match restorer.heal(record).await {
             Ok(true) => context.report_change(&format!("heal {title}"), &format!("healed {title}")),
             Ok(false) => {}
+            // The run of another backup may have healed it meanwhile.
+            Err(_)
+                if restorer
+                    .find_video(record)
+                    .await
+                    .is_ok_and(|it| it.is_some_and(|it| !it.damaged)) => {}
             Err(failure) => {
                 let what = format!("{title} was not healed: {}", failure.what);
                 failures.push(Failure { what, ..failure });

@@ -4,10 +4,7 @@ use std::{collections::BTreeSet, path::PathBuf};
 
 use vs_core::{error::Failure, id::VideoId};
 
-use crate::{
-    format::{contents::Backup, history::History},
-    tables::access,
-};
+use crate::format::{contents::Backup, history::History, last_run::AccessOutcome, tables::Tables};
 
 #[derive(Debug)]
 pub struct PrunePlan {
@@ -25,9 +22,14 @@ impl PrunePlan {
     /// `listed` are all videos of the library.
     pub fn new(backup: &Backup, history: &History, listed: &BTreeSet<VideoId>) -> Self {
         let files = history.pruned(backup).unused_files(backup);
+        let has_saved_accounts = backup.access_outcome() == Some(AccessOutcome::Saved);
         Self {
             videos: backup.ids().filter(|id| !listed.contains(id)).collect(),
-            accounts: access::removed_accounts(backup),
+            accounts: if has_saved_accounts {
+                Tables::read(backup).removed_accounts()
+            } else {
+                Vec::new()
+            },
             unlisted_files: files.as_ref().err().cloned(),
             files: files.unwrap_or_default(),
         }
@@ -44,7 +46,7 @@ impl PrunePlan {
         }
         history.delete(backup, &self.videos, &self.files).await?;
         if !self.accounts.is_empty() {
-            access::prune_removed_accounts(backup).await?;
+            Tables::read(backup).prune(backup).await?;
         }
         Ok(())
     }

@@ -15,7 +15,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsctl_base::{
-    calls::{all_videos, fetch_settings, fetch_tiers, find_cluster},
+    calls::{fetch_settings, fetch_tiers, find_cluster},
     context::Context,
 };
 
@@ -24,9 +24,13 @@ use crate::{
     format::{
         contents::{Backup, Record},
         history::History,
+        inventory::{Inventory, StoredInventory, VideoState},
         last_run::{AccessOutcome, LastRun, MissingVideo},
         reading::Reading,
+        row_history::{NewRun, RowHistory},
+        rows::Origin,
         runs::Run,
+        tables::Tables,
     },
     known::{self, BackupRegistration},
     medium::{
@@ -34,10 +38,7 @@ use crate::{
         place::{BackupPlace, WriteLock},
     },
     report::{Outcome, Report, Status},
-    tables::{
-        access, channels, node_rows, notifiers, playlists, sinks, sources, table::NewRun, watching,
-    },
-    verify::unreadable_row_histories,
+    tables::save::{save_all, save_audit_log},
 };
 
 /// What one run is asked to do.
@@ -48,6 +49,8 @@ pub struct CreateOptions {
     pub sse: bool,
     /// Whether files are named by title.
     pub as_files: bool,
+    /// Whether the user has asked for a backup that is not encrypted.
+    pub no_encrypt: bool,
     /// Whether every file of the backup is read, and not only this run's share.
     pub verify: bool,
     /// Whether damaged videos are first repaired from the backup.
@@ -71,6 +74,9 @@ pub async fn open_locked(
         && let Some(folder) = options.place.as_folder()
     {
         guards::check_not_gone(&folder, &BackupRegistration::fetch(&folder.place, context).await?)?;
+    }
+    if options.place.key_file.is_none() && !options.no_encrypt && !options.as_files {
+        guards::check_may_begin_clear(&options.place, context).await?;
     }
     options.place.open_to_write(options.sse, context).await
 }
@@ -99,6 +105,7 @@ pub struct Update<'a> {
     context: &'a Context,
     copier: Copier<'a>,
     reading: Reading,
+    inventory: Inventory,
     /// What the library knows of the backup, and is to be told.
     known: v1::KnownBackup,
     /// Without a quorum the library can be told nothing, and hands out no accounts.
@@ -124,15 +131,12 @@ impl<'a> Update<'a> {
         // It is fetched again under the lock, since another run may have ended after the first check.
         let library = BackupRegistration::fetch(&medium.place, context).await?;
         let began = SystemTime::now();
-        let videos = all_videos(&Default::default(), context).await?;
-        let listed: BTreeSet<VideoId> = videos.iter().flat_map(|video| video.id.parse()).collect();
         let mut backup =
             if Backup::exists(&medium) { Backup::open(medium)? } else { Backup::empty(medium) };
 
+        let tables = Tables::read(&backup);
         guards::check_claimed(&backup, &cluster, &library)?;
-        guards::check_same_library(&backup, &cluster, &listed, context).await?;
-        guards::check_keeps_list_of_missing(&backup, &cluster, &listed)?;
-        guards::check_restore_finished(&backup, &cluster, &videos, context).await?;
+        Box::pin(guards::check_takeover(&backup, &tables, &library, &cluster, context)).await?;
         guards::check_same_naming(&backup, options.as_files)?;
 
         backup.header.position =
@@ -146,6 +150,7 @@ impl<'a> Update<'a> {
             .map(|setting| (setting.name, setting.value))
             .collect();
         backup.header.as_files |= options.as_files;
+        backup.header.is_clear_by_choice |= options.no_encrypt;
         let tiers = fetch_tiers(context).await?.into_iter();
         backup.header.tiers =
             tiers.map(|tier| (tier.name, tier.bucket.unwrap_or_default().place)).collect();
@@ -165,27 +170,33 @@ impl<'a> Update<'a> {
         } else {
             guards::warn_if_on_own_disk(&backup.root, context).await?
         };
-        let mut update = Self::begin(backup, library, has_quorum, options, context)?;
+        let mut update = Self::begin(backup, library.backup, has_quorum, options, context)?;
         update.began = began;
         update.unhealed = unhealed;
         update.known.is_on_own_disk = sharing == DiskSharing::Shared;
         update.known.is_disk_unknown = sharing == DiskSharing::Unknown;
-        update.copy_library(&videos, report).await.map_err(|failure| match failure.code {
-            ErrorCode::NoSpace => failure.hint("free some space, then run the same command again"),
-            _ => failure,
-        })?;
+        Box::pin(update.copy_library(tables, &library.tables, report)).await.map_err(
+            |failure| match failure.code {
+                ErrorCode::NoSpace => {
+                    failure.hint("free some space, then run the same command again")
+                }
+                _ => failure,
+            },
+        )?;
 
         if context.connection.stale.value {
             context.ui.message(
                 "! with --stale a node may not list every video, so none are marked as removed",
             );
         } else {
-            update.mark_removed(listed).await?;
+            update.mark_removed().await?;
         }
         Ok(update)
     }
 
-    async fn mark_removed(&mut self, listed: BTreeSet<VideoId>) -> Result<(), Failure> {
+    async fn mark_removed(&mut self) -> Result<(), Failure> {
+        let listed =
+            BTreeSet::from_iter(self.inventory.oldest_first().into_iter().map(|(id, _)| id));
         let Copier { backup, history, run_ms, .. } = &mut self.copier;
         self.gone = backup
             .records
@@ -201,7 +212,7 @@ impl<'a> Update<'a> {
         for record in self.gone.iter().filter(|record| !record.is_removed) {
             history.replace(backup, Record { is_removed: true, ..record.clone() }, *run_ms).await?;
         }
-        backup.save_header().await
+        Ok(())
     }
 
     /// Returns what pruning would delete, or `None` if nothing may be.
@@ -258,14 +269,14 @@ impl<'a> Update<'a> {
     /// Decides on the time of the run, and on the videos whose files it reads. Nothing is written.
     fn begin(
         backup: Backup,
-        library: BackupRegistration,
+        known: Option<v1::KnownBackup>,
         has_quorum: bool,
         options: &CreateOptions,
         context: &'a Context,
     ) -> Result<Self, Failure> {
         let mut history = History::read(&backup)?;
-        let mut damaged_rows = unreadable_row_histories(&backup);
-        damaged_rows.retain(|failure| failure.code == ErrorCode::Integrity);
+        let damaged_rows =
+            RowHistory::read(&backup).err().filter(|it| it.code == ErrorCode::Integrity);
         for failure in history.unreadable.values().chain(&damaged_rows) {
             context.ui.message(&format!("! {}; the earlier records in it are lost", failure.what));
         }
@@ -280,7 +291,7 @@ impl<'a> Update<'a> {
 
         // `verify` may have found damage that it could not note in the backup.
         let mut reading = Reading::read(&backup);
-        let known = library.backup.unwrap_or_default();
+        let known = known.unwrap_or_default();
         let noted = reading.damaged.len() + backup.unreadable.len();
         let to_read = if options.verify || known.damaged_videos > noted as u64 {
             reading.end_pass(now_ms);
@@ -296,6 +307,7 @@ impl<'a> Update<'a> {
             context,
             copier: Copier::new(backup, history, to_read, options.verify, context),
             reading,
+            inventory: Inventory::default(),
             known,
             has_quorum,
             began: SystemTime::now(),
@@ -306,81 +318,120 @@ impl<'a> Update<'a> {
         })
     }
 
-    /// Saves the accounts, and then the videos, oldest first. `videos` is sorted newest first.
+    /// Saves the tables, and then the videos, oldest first.
     async fn copy_library(
         &mut self,
-        videos: &[v1::Video],
+        mut tables: Tables,
+        kinds: &[v1::BackupTable],
         report: &mut Report<'_>,
     ) -> Result<(), Failure> {
         let context = self.context;
-        let wanted = videos_to_copy(videos, context)?;
+        let (mut run, earlier_removed) = self.list_videos().await?;
+        let wanted = videos_to_copy(&self.inventory, context);
 
         // The list of what is missing is written first, since a full disk or a kill leaves no
         // chance to write it later.
         let records = &self.copier.backup.records;
-        let mut run = LastRun {
-            began_at_ms: context.began_at_ms,
-            has_ended: false,
-            missing: wanted
-                .iter()
-                .filter(|video| !records.contains_key(&video.id))
-                .cloned()
-                .collect(),
-            access: AccessOutcome::LeftOut,
-        };
+        run.missing =
+            wanted.iter().filter(|video| !records.contains_key(&video.id)).cloned().collect();
         self.note_run(&run).await?;
         if !context.dry_run {
             self.copier.history.save_runs(&self.copier.backup).await?;
             self.note_in_library(self.known.clone()).await;
         }
 
-        let new_run = NewRun { at_ms: self.copier.run_ms, earlier: &self.copier.history.runs };
-        if self.has_quorum {
-            run.access = access::save(&self.copier.backup, new_run, context).await?;
-        }
-        if run.access != AccessOutcome::LeftOut && !context.dry_run {
-            channels::save(&self.copier.backup, new_run, context).await?;
-            playlists::save(&self.copier.backup, new_run, context).await?;
-            sources::save(&self.copier.backup, context).await?;
-            node_rows::save(&self.copier.backup, context).await?;
-        }
+        run.access = self.save_tables(&mut tables, kinds).await?;
         self.note_run(&run).await?;
-        if !self.has_quorum {
-            context.ui.message("! without a quorum, only videos, details and settings are saved");
-        } else if run.access == AccessOutcome::LeftOut {
-            context.ui.message(
-                "! accounts and links are not saved: this requires the admin role and nodes that \
-                 run this release",
-            );
-        }
+        let removed_accounts = tables.removed_accounts();
+        self.forget_accounts(&earlier_removed, &removed_accounts);
 
-        let failed = self.copier.copy_videos(wanted, report).await?;
+        let failed =
+            self.copier.copy_videos(wanted, &mut self.inventory, &removed_accounts, report).await?;
         if context.dry_run {
             return Ok(());
         }
         self.reading.damaged = self.copier.read_other_files(&self.reading.damaged).await?;
 
         let backup = &self.copier.backup;
-        if run.access != AccessOutcome::LeftOut {
-            watching::save(backup, context).await?;
-            sinks::save(backup, context).await?;
-            notifiers::save(backup, context).await?;
-        }
         self.reading.save(backup).await?;
-        let is_complete = failed.is_empty();
-        let ended = Run::new(self.copier.run_ms, context.began_at_ms, is_complete);
+        let ended = Run::new(self.copier.run_ms, context.began_at_ms, failed.is_empty());
         self.copier.history.end_run(backup, ended).await?;
+
+        // A stale read may have saved older details than the inventory would claim.
+        run.inventory_ms = (!context.connection.stale.value).then_some(run.began_at_ms);
+        let inventory = std::mem::take(&mut self.inventory);
+        let stored = StoredInventory { run_ms: run.began_at_ms, removed_accounts, inventory };
+        stored.save(backup).await?;
+        self.inventory = stored.inventory;
 
         let has_saved_access = run.access == AccessOutcome::Saved;
         self.note_run(&LastRun { has_ended: true, missing: failed, ..run }).await?;
 
         // The audit log is never restored, so the backup is complete without it.
-        if has_saved_access
-            && let Err(failure) = access::save_audit_log(&self.copier.backup, context).await
+        if has_saved_access && let Err(failure) = save_audit_log(&self.copier.backup, context).await
         {
             context.ui.message(&format!("! cannot save the audit log: {failure}"));
         }
         Ok(())
+    }
+
+    /// Brings the inventory up to date. Returns the new run, and the removed accounts that the records still name.
+    async fn list_videos(&mut self) -> Result<(LastRun, Vec<String>), Failure> {
+        let backup = &self.copier.backup;
+        let stored =
+            if self.context.connection.stale.value { None } else { StoredInventory::read(backup) };
+        let is_interrupted = stored.as_ref().is_some_and(|stored| !stored.is_current(backup));
+        let StoredInventory { run_ms, removed_accounts, inventory } = stored.unwrap_or_default();
+        self.inventory = inventory.refresh(is_interrupted, self.context).await?;
+
+        // A run that looks at every video may write records of another history.
+        let builds_on_it =
+            self.inventory.videos.values().any(|video| video.state == VideoState::Saved);
+        let run = LastRun {
+            began_at_ms: self.context.began_at_ms,
+            has_ended: false,
+            missing: Vec::new(),
+            access: AccessOutcome::LeftOut,
+            inventory_ms: builds_on_it.then_some(run_ms),
+        };
+        Ok((run, removed_accounts))
+    }
+
+    async fn save_tables(
+        &self,
+        tables: &mut Tables,
+        kinds: &[v1::BackupTable],
+    ) -> Result<AccessOutcome, Failure> {
+        let context = self.context;
+        if !self.has_quorum {
+            context.ui.message("! without a quorum, only videos, details and settings are saved");
+            return Ok(AccessOutcome::LeftOut);
+        }
+
+        let backup = &self.copier.backup;
+        let origin = Origin {
+            cluster: backup.header.cluster.clone(),
+            incarnation: backup.header.owner.map_or(0, |owner| owner.number),
+            checkpoint: self.inventory.checkpoint.clone(),
+            saved_at_ms: self.inventory.listed_at_ms,
+        };
+        let run = NewRun { at_ms: self.copier.run_ms, earlier: &self.copier.history.runs };
+        let outcome = save_all(backup, tables, kinds, origin, run, context).await?;
+        if outcome == AccessOutcome::LeftOut {
+            context.ui.message("! accounts and links are not saved: this requires the admin role");
+        }
+        Ok(outcome)
+    }
+
+    /// Has the records written again that name a removed account which the backup no longer keeps. Its name may belong
+    /// to somebody else by now.
+    fn forget_accounts(&mut self, earlier: &[String], kept: &[String]) {
+        let is_forgotten = |name: &String| earlier.contains(name) && !kept.contains(name);
+        for record in self.copier.backup.records.values() {
+            if record.viewers.iter().flatten().chain([&record.owner]).any(is_forgotten) {
+                self.inventory.set_saved(record.id, false);
+            }
+        }
     }
 
     /// Writes the state of this run into the header.
@@ -412,9 +463,47 @@ impl<'a> Update<'a> {
             all_read_at_ms: self.reading.all_read_at_ms.max(self.known.all_read_at_ms),
             damaged_videos: (damaged.count() + unreadable.len()) as u64,
             keeps_versions,
+            coverage: self.coverage(),
+            encryption: self.encryption().into(),
             ..self.known.clone()
         };
         self.note_in_library(known).await;
+    }
+
+    /// Describes the videos that the backup has now. That is not known after a stale read.
+    fn coverage(&self) -> Option<v1::BackupCoverage> {
+        if self.listed.is_none() || self.inventory.checkpoint.is_empty() {
+            return None;
+        }
+
+        let mut coverage =
+            v1::BackupCoverage { position: self.inventory.position, ..Default::default() };
+        for (id, video) in &self.inventory.videos {
+            match video.state {
+                VideoState::Saved => {}
+                VideoState::Trashed
+                    if self.copier.backup.records.get(id).is_some_and(Record::has_all_media) =>
+                {
+                    coverage.trashed.push(id.to_string());
+                }
+                VideoState::Trashed => {}
+                VideoState::Unsaved | VideoState::Live | VideoState::Empty => {
+                    coverage.missing.push(id.to_string())
+                }
+            }
+        }
+        Some(coverage)
+    }
+
+    fn encryption(&self) -> v1::BackupEncryption {
+        let Backup { medium, header, .. } = &self.copier.backup;
+        if medium.key().is_some() {
+            v1::BackupEncryption::Encrypted
+        } else if header.is_clear_by_choice || header.as_files {
+            v1::BackupEncryption::Declined
+        } else {
+            v1::BackupEncryption::Missing
+        }
     }
 
     async fn note_in_library(&self, known: v1::KnownBackup) {
@@ -425,25 +514,19 @@ impl<'a> Update<'a> {
 }
 
 /// The videos that have something to copy, oldest first.
-fn videos_to_copy(videos: &[v1::Video], context: &Context) -> Result<Vec<MissingVideo>, Failure> {
+fn videos_to_copy(inventory: &Inventory, context: &Context) -> Vec<MissingVideo> {
     let mut wanted = Vec::new();
-    for video in videos.iter().rev() {
-        if video.stream() == v1::StreamState::Live {
-            let title = sanitize(&video.title);
-            context.ui.message(&format!(
-                "! {title} is live; it will be included in the first backup after it ends"
-            ));
+    for (id, video) in inventory.oldest_first() {
+        match video.state {
+            VideoState::Saved | VideoState::Unsaved => {
+                wanted.push(MissingVideo { id, title: video.title.clone() })
+            }
+            VideoState::Live => context.ui.message(&format!(
+                "! {} is live; it will be included in the first backup after it ends",
+                sanitize(&video.title)
+            )),
+            VideoState::Empty | VideoState::Trashed => {}
         }
-
-        // A stream is copied once it has ended, if anything was sent.
-        if video.status() == v1::VideoStatus::Uploading || video.is_unrecorded_stream() {
-            continue;
-        }
-        let id = video
-            .id
-            .parse()
-            .map_err(|_| Failure::new(ErrorCode::Internal, "the server sent an invalid id"))?;
-        wanted.push(MissingVideo { id, title: video.title.clone() });
     }
-    Ok(wanted)
+    wanted
 }

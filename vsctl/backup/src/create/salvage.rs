@@ -80,7 +80,8 @@ impl Salvager<'_> {
         }
 
         let mut scratch = Scratch::default();
-        let folder = if medium.is_bucket() { scratch.path("")? } else { self.backup.own_path("") };
+        let folder =
+            if medium.has_plain_files() { self.backup.own_path("") } else { scratch.path("")? };
         let task = &self.context.ui.progress_reporter().task(&self.reader.manifest().video.title);
         let source =
             TrackSource { connector: self.context.connector(), reader: self.reader, track, task };

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use vs_core::{error::Failure, media::details::Chapter};
 use vs_export::{
-    folder::ExportFolder,
+    folder::{AddedVideo, ExportFolder},
     tables::{RemovedSource, SavedPlaylist},
     video::{EXPORT_FORMAT, ExportedFacts, ExportedSidecar, ExportedVideo},
 };
@@ -38,7 +38,7 @@ impl WrittenVideo {
         &self,
         export: &mut ExportFolder<'_>,
         record: &Record,
-    ) -> Result<(), Failure> {
+    ) -> Result<Option<AddedVideo>, Failure> {
         let beside = self.beside.iter().map(|file| (file.path.as_path(), file.sha256.as_str()));
         export.add(exported_video(record, self), &self.path, beside)
     }

@@ -1,6 +1,7 @@
 //! Exports all that the caller sees of a running library.
 
 use std::{
+    collections::{BTreeMap, HashMap},
     fs,
     path::{Path, PathBuf},
     sync::Arc,
@@ -10,17 +11,20 @@ use tempfile::TempDir;
 use vs_client::{cli::failure_from_chain, read::reader::VideoReader, rpc};
 use vs_core::{
     error::{ErrorCode, Failure},
+    id::VideoId,
     limit::PAGE_ITEMS_MAX,
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
     text::sanitize,
 };
 use vs_export::{
     added_tracks::AddedTracks,
-    folder::ExportFolder,
+    folder::{AddedVideo, ExportFolder},
     index::ExportOrigin,
     join::{LocalTrack, join_tracks},
     names::paths_by_title,
-    tables::{FolderViewers, RemovedSource, SavedPlaylist},
+    tables::{
+        FOLDER_RULES, FolderViewers, Kind, PLAYLISTS, REMOVED_SOURCES, RemovedSource, SavedPlaylist,
+    },
     written_files::{Content, Destination, TakenPaths, content_of, file_error},
 };
 use vs_json::values::non_empty;
@@ -33,7 +37,7 @@ use vs_library::{
 };
 use vs_wire::v1::{self, Shelf};
 use vsctl_base::{
-    calls::{all_videos, identity},
+    calls::{all_videos, identity, sources},
     context::Context,
 };
 use vsctl_transfer::download::{
@@ -42,11 +46,17 @@ use vsctl_transfer::download::{
     recording::joined_track,
 };
 
-use super::describe::{WrittenVideo, finish};
+use super::{
+    cache::{CachedVideo, ExportCache},
+    describe::{WrittenVideo, finish},
+};
 use crate::{
-    format::of_manifest::{describe_without_original, needed_tracks, record_of, track_file},
+    format::{
+        inventory::{Inventory, ListedVideo, VideoState},
+        of_manifest::{describe_without_original, needed_tracks, record_of, track_file},
+    },
     report::{Outcome, Report, Status},
-    tables::{access::is_admin, playlists, sources},
+    tables::save::{fetch, is_admin},
 };
 
 struct Exporter<'a> {
@@ -58,36 +68,35 @@ struct Exporter<'a> {
     position: String,
     /// What was written for the present video.
     written_bytes: u64,
+    /// What the export has of each video that is complete and up to date.
+    cached: BTreeMap<VideoId, CachedVideo>,
 }
 
 /// Writes every video that is not in the trash. Only a full disk or a lost library ends the run early.
 pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Result<(), Failure> {
     context.check_cluster_version().await?;
-    let mut videos = all_videos(&Default::default(), context).await?;
-    let tables = read_tables(context).await?;
-    for stream in videos.extract_if(.., |video| video.is_unrecorded_stream()) {
-        context.ui.message(&sanitize(&format!(
-            "! skipped {}: its stream has no finished recording",
-            stream.title
-        )));
-    }
+    let is_admin = is_admin(context).await?;
 
-    let account = if is_admin(context).await? {
-        None
+    // Only an admin's export has all videos, and a stale read may be older than the last run.
+    let uses_cache = is_admin && !context.connection.stale.value;
+    let mut cache = if uses_cache { ExportCache::read(root) } else { ExportCache::default() };
+    let mut inventory = if is_admin {
+        // The files of an interrupted run show by their dates.
+        std::mem::take(&mut cache.inventory).refresh(false, context).await?
     } else {
-        identity(context).await?.token.map(|token| token.account)
+        shown_videos(context).await?
     };
+    let tables = read_tables(is_admin, context).await?;
+
+    let account =
+        if is_admin { None } else { identity(context).await?.token.map(|token| token.account) };
     let origin = ExportOrigin {
         cluster: context.stale_status().await?.cluster_id,
         account,
         is_given_up: false,
     };
-    let mut folder = ExportFolder::open(root, origin, &tables.folders, context)
+    let folder = ExportFolder::open(root, origin, &tables.folders, context)
         .map_err(with_hint_for_full_disk)?;
-    let viewers = videos.iter().filter_map(|video| {
-        Some((video.id.parse().ok()?, video.private.then_some(&video.viewers)))
-    });
-    folder.update_viewers(viewers).map_err(with_hint_for_full_disk)?;
 
     let mut exporter = Exporter {
         root,
@@ -96,43 +105,149 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
         taken: TakenPaths::default(),
         position: String::new(),
         written_bytes: 0,
+        cached: BTreeMap::new(),
     };
+    exporter.find_intact(&mut cache, &inventory).await;
+    exporter.export_all(&inventory, report).await.map_err(with_hint_for_full_disk)?;
 
-    // The oldest come first, so that a later run gives files the same numbers.
-    for (number, video) in (1..).zip(videos.iter().rev()) {
-        let id = video
-            .id
-            .parse()
-            .map_err(|_| Failure::new(ErrorCode::Internal, "the server sent an invalid id"))?;
-        exporter.position = format!("{number}/{}", videos.len());
-        match Box::pin(exporter.export(&video.id)).await {
-            Err(failure) if failure.code == ErrorCode::NoSpace => {
-                return Err(with_hint_for_full_disk(failure));
-            }
-            Err(failure)
-                if failure.code.is_retryable() && context.stale_status().await.is_err() =>
-            {
-                return Err(failure.because("run the same command to resume"));
-            }
-            outcome => report.add(id, &video.title, outcome),
-        }
+    let Exporter { folder, cached, .. } = exporter;
+    finish(folder, tables.playlists, tables.removed_sources, report, context)
+        .map_err(with_hint_for_full_disk)?;
+    if !uses_cache || context.dry_run {
+        return Ok(());
     }
-    finish(exporter.folder, tables.playlists, tables.removed_sources, report, context)
-        .map_err(with_hint_for_full_disk)
+
+    cached.keys().for_each(|id| inventory.set_saved(*id, true));
+    cache.inventory = inventory;
+    cache.videos = cached;
+    cache.save(root).map_err(with_hint_for_full_disk)
+}
+
+/// Lists the videos that the caller sees, none of which counts as saved.
+async fn shown_videos(context: &Context) -> Result<Inventory, Failure> {
+    let mut inventory = Inventory::default();
+    for (listed_index, video) in
+        (0..).zip(all_videos(&Default::default(), context).await?.into_iter().rev())
+    {
+        let id = video.id.parse();
+        let id =
+            id.map_err(|_| Failure::new(ErrorCode::Internal, "the server sent an invalid id"))?;
+        let state =
+            if video.is_unrecorded_stream() { VideoState::Empty } else { VideoState::Unsaved };
+        let listed = ListedVideo {
+            state,
+            title: video.title,
+            fingerprint: 0,
+            edited: 0,
+            listed_index,
+            created_at_ms: 0,
+        };
+        inventory.videos.insert(id, listed);
+    }
+    Ok(inventory)
 }
 
 impl Exporter<'_> {
-    /// Writes the files of one video. It gets its JSON file even if a subtitle fails, since that says who may see it.
-    async fn export(&mut self, id: &str) -> Result<Outcome, Failure> {
-        self.written_bytes = 0;
+    /// Takes the unchanged videos out of the cache whose files are intact, and keeps other videos from their paths.
+    async fn find_intact(&mut self, cache: &mut ExportCache, inventory: &Inventory) {
+        let to_read = cache.take_share(self.context.began_at_ms);
+        for (id, video) in std::mem::take(&mut cache.videos) {
+            let is_unchanged =
+                inventory.videos.get(&id).is_some_and(|it| it.state == VideoState::Saved);
+            if is_unchanged && video.is_intact(self.root, to_read.contains(&id)).await {
+                video
+                    .added
+                    .files
+                    .iter()
+                    .for_each(|(path, _)| self.taken.reserve(&self.root.join(path)));
+                self.cached.insert(id, video);
+            }
+        }
+    }
+
+    /// The oldest come first, so that a later run gives files the same numbers.
+    async fn export_all(
+        &mut self,
+        inventory: &Inventory,
+        report: &mut Report<'_>,
+    ) -> Result<(), Failure> {
+        let context = self.context;
+        let mut videos = inventory.oldest_first();
+        for (_, stream) in videos
+            .extract_if(.., |(_, it)| matches!(it.state, VideoState::Live | VideoState::Empty))
+        {
+            context.ui.message(&sanitize(&format!(
+                "! skipped {}: its stream has no finished recording",
+                stream.title
+            )));
+        }
+        self.update_viewers(videos.iter().map(|(id, _)| *id)).await?;
+
+        for (number, (id, video)) in (1..).zip(&videos) {
+            self.position = format!("{number}/{}", videos.len());
+            match Box::pin(self.keep_or_export(*id)).await {
+                Err(failure) if failure.code == ErrorCode::NoSpace => return Err(failure),
+                Err(failure)
+                    if failure.code.is_retryable() && context.stale_status().await.is_err() =>
+                {
+                    return Err(failure.because("run the same command to resume"));
+                }
+                outcome => report.add(*id, &video.title, outcome),
+            }
+        }
+        Ok(())
+    }
+
+    /// Makes the files of earlier runs private whose videos are gone or have other viewers now.
+    async fn update_viewers(&mut self, ids: impl Iterator<Item = VideoId>) -> Result<(), Failure> {
+        let earlier = self.folder.earlier_ids();
+        let mut viewers = HashMap::new();
+        for id in ids.filter(|id| earlier.contains(id)) {
+            if self.cached.contains_key(&id) {
+                viewers.insert(id, None);
+                continue;
+            }
+            match self.detail_of(id).await {
+                Ok(detail) => drop(
+                    viewers
+                        .insert(id, detail.video.and_then(|it| it.private.then_some(it.viewers))),
+                ),
+                Err(failure) if failure.code == ErrorCode::NotFound => {}
+                Err(failure) => return Err(failure),
+            }
+        }
+        self.folder.update_viewers(viewers.iter().map(|(id, viewers)| (*id, viewers.as_ref())))
+    }
+
+    async fn detail_of(&self, id: VideoId) -> Result<v1::VideoDetail, Failure> {
         let request = v1::GetVideoRequest {
-            video: id.to_owned(),
+            video: id.to_string(),
             consistency: self.context.consistency(),
             ..Default::default()
         };
-        let detail = self.context.query(request, rpc!(meta.get_video)).await?;
+        self.context.query(request, rpc!(meta.get_video)).await
+    }
+
+    async fn keep_or_export(&mut self, id: VideoId) -> Result<Outcome, Failure> {
+        if self.cached.get(&id).is_some_and(|cached| self.folder.keep(&cached.added)) {
+            return Ok(Outcome::without_bytes(Status::Present));
+        }
+        for (path, _) in self.cached.remove(&id).into_iter().flat_map(|cached| cached.added.files) {
+            self.taken.release(&self.root.join(path));
+        }
+
+        self.written_bytes = 0;
+        let added = self.export(id).await?;
+        self.cached.extend(added.map(|added| (id, CachedVideo::new(self.root, added))));
+        let status = if self.written_bytes > 0 { Status::Exported } else { Status::Present };
+        Ok(Outcome { status, bytes: self.written_bytes })
+    }
+
+    /// Writes the files of one video. It gets its JSON file even if a subtitle fails, since that says who may see it.
+    async fn export(&mut self, id: VideoId) -> Result<Option<AddedVideo>, Failure> {
+        let detail = self.detail_of(id).await?;
         let reader = &Arc::new(VideoReader::new(
-            self.context.load_manifest(id).await?,
+            self.context.load_manifest(&id.to_string()).await?,
             self.context.connection.stale.value,
         ));
         let manifest = reader.manifest();
@@ -180,9 +295,8 @@ impl Exporter<'_> {
             marks: Vec::from_iter(detail.marks.iter().map(Mark::from)),
             is_watched: manifest.video.watched,
         };
-        written.add_to(&mut self.folder, &record)?;
-        let status = if self.written_bytes > 0 { Status::Exported } else { Status::Present };
-        failure.map_or(Ok(Outcome { status, bytes: self.written_bytes }), Err)
+        let added = written.add_to(&mut self.folder, &record)?;
+        failure.map_or(Ok(added), Err)
     }
 
     async fn write(
@@ -336,32 +450,35 @@ struct LibraryTables {
     removed_sources: Vec<RemovedSource>,
 }
 
-async fn read_tables(context: &Context) -> Result<LibraryTables, Failure> {
-    let removed_sources = sources::fetch(context).await?;
-
-    if !is_admin(context).await? {
-        context.ui.message(
-            "note: only what your account can see is exported; an admin can export everything",
-        );
+async fn read_tables(is_admin: bool, context: &Context) -> Result<LibraryTables, Failure> {
+    if is_admin {
         return Ok(LibraryTables {
-            folders: shown_folder_viewers(context).await?,
-            playlists: shown_playlists(context).await?,
-            removed_sources,
+            folders: fetch(FOLDER_RULES, context).await?.values()?,
+            playlists: fetch(PLAYLISTS, context).await?.values()?,
+            removed_sources: fetch(REMOVED_SOURCES, context).await?.values()?,
         });
     }
 
-    let mut folders = Vec::new();
-    if identity(context).await?.token.is_some() {
-        folders = context
-            .query(v1::SaveAccessRequest::default(), rpc!(backup.save_access))
-            .await?
-            .folders;
-    }
+    context.ui.message(
+        "note: only what your account can see is exported; an admin can export everything",
+    );
     Ok(LibraryTables {
-        folders: folders.into_iter().map(Into::into).collect(),
-        playlists: playlists::fetch(context).await?,
-        removed_sources,
+        folders: shown_folder_viewers(context).await?,
+        playlists: shown_playlists(context).await?,
+        removed_sources: shown_removed_sources(context).await?,
     })
+}
+
+async fn shown_removed_sources(context: &Context) -> Result<Vec<RemovedSource>, Failure> {
+    let mut removed = sources(false, context).await?;
+    removed.retain(|source| source.video.is_empty());
+    removed.extend(sources(true, context).await?);
+
+    let saved =
+        removed.into_iter().map(|v1::VideoSource { source, folder, owner, private, .. }| {
+            RemovedSource { source, folder, owner, private }
+        });
+    Ok(saved.collect())
 }
 
 /// Lists the folders that have other viewers than the folder around them.
@@ -373,14 +490,12 @@ async fn shown_folder_viewers(context: &Context) -> Result<Vec<FolderViewers>, F
             if folder.viewers != parent.viewers
                 && let Some(viewers) = folder.viewers.clone()
             {
-                rules.push(
-                    v1::SavedFolderViewers {
-                        folder: folder.path.clone(),
-                        viewers: viewers.names,
-                        ..Default::default()
-                    }
-                    .into(),
-                );
+                rules.push(FolderViewers {
+                    folder: folder.path.clone(),
+                    owner: String::new(),
+                    viewers: viewers.names,
+                    set_at_ms: 0,
+                });
             }
             unread.push(folder.clone());
         }
@@ -391,26 +506,28 @@ async fn shown_folder_viewers(context: &Context) -> Result<Vec<FolderViewers>, F
 async fn shown_playlists(context: &Context) -> Result<Vec<SavedPlaylist>, Failure> {
     let mut all = Vec::new();
     for playlist in browse_all(Shelf::Playlists, "", context).await?.playlists() {
-        let v1::Playlist { id, name, kind, owner, viewers, changed_at_ms, .. } = playlist.clone();
+        let kind = match playlist.kind() {
+            v1::PlaylistKind::Named => Kind::Named,
+            v1::PlaylistKind::Favourites => Kind::Favourites,
+            v1::PlaylistKind::WatchLater => Kind::WatchLater,
+        };
+        let v1::Playlist { id, name, owner, viewers, changed_at_ms, .. } = playlist.clone();
         let videos = browse_all(Shelf::Playlist, &id, context)
             .await?
             .videos()
             .map(|video| video.id.clone())
             .collect();
-        all.push(
-            v1::SavedPlaylist {
-                id,
-                name,
-                kind,
-                owner,
-                viewers,
-                changed_at_ms,
-                created_at_ms: changed_at_ms,
-                videos,
-                ..Default::default()
-            }
-            .into(),
-        );
+        all.push(SavedPlaylist {
+            id,
+            name,
+            kind,
+            owner,
+            viewers: viewers.map(|viewers| viewers.names),
+            changed_at_ms,
+            created_at_ms: changed_at_ms,
+            videos,
+            ..Default::default()
+        });
     }
     Ok(all)
 }

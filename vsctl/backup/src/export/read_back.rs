@@ -15,6 +15,7 @@ use vs_core::{
 };
 use vs_export::{
     index::{self, Index},
+    tables::{FOLDER_RULES, FolderViewers, Kind, PLAYLISTS, REMOVED_SOURCES, SavedPlaylist},
     video::ExportedVideo,
 };
 use vs_library::folder::FolderPath;
@@ -22,7 +23,13 @@ use vs_wire::v1;
 use vsctl_base::{calls::identity, context::Context};
 use vsctl_transfer::scan::files::{Input, InputResult};
 
-use crate::tables::{access::is_admin, playlists, sources};
+use crate::{
+    format::rows::Row,
+    tables::{
+        restore::{check_accepted, send_pages},
+        save::{fetch, is_admin},
+    },
+};
 
 /// An export among the folders of an upload.
 #[derive(Debug)]
@@ -146,13 +153,9 @@ impl Export {
                 _ => {}
             }
 
-            let rule =
-                Some(v1::SavedFolderViewers { folder: folder.clone(), ..saved.clone().into() });
-            let request =
-                v1::RestoreFolderViewersRequest { rule, may_widen: false, dry_run: false };
-            let restored = context.query(request, rpc!(backup.restore_folder_viewers)).await;
+            let rule = FolderViewers { folder: folder.clone(), ..saved.clone() };
             warn_unless_transient(
-                restored.map(drop),
+                add_rows(FOLDER_RULES, &[Row::new(rule.key(), &rule)], context).await,
                 &format!("the viewers of {folder} were not restored"),
                 context,
             )?;
@@ -173,7 +176,12 @@ impl Export {
             );
             return Ok(());
         }
-        sources::send(removed, context).await
+        add_rows(
+            REMOVED_SOURCES,
+            &Vec::from_iter(removed.iter().map(|it| Row::new(it.key(), it))),
+            context,
+        )
+        .await
     }
 
     /// Adds the playlists that the library does not have. `uploaded` has the id that each file has got.
@@ -188,7 +196,7 @@ impl Export {
         }));
         let account = identity(context).await?.token.map(|token| token.account);
         let keeps_owners = !is_private && is_admin(context).await?;
-        let present = if keeps_owners { playlists::fetch(context).await? } else { Vec::new() };
+        let present = if keeps_owners { fetch(PLAYLISTS, context).await?.rows } else { Vec::new() };
 
         let mut missing = HashSet::<String>::from_iter(
             self.index.videos.iter().map(|video| video.id.to_string()),
@@ -196,7 +204,7 @@ impl Export {
         missing.retain(|id| !new_ids.contains_key(id));
 
         for saved in &self.index.playlists {
-            if present.iter().any(|own| own.is_same_list(saved)) {
+            if present.iter().any(|own| own.key == saved.key()) {
                 continue;
             }
 
@@ -208,7 +216,7 @@ impl Export {
                 continue;
             }
 
-            let mut playlist = v1::SavedPlaylist::from(saved.clone());
+            let mut playlist = saved.clone();
             let mut seen = HashSet::new();
             playlist.videos = saved
                 .videos
@@ -218,7 +226,7 @@ impl Export {
                 .cloned()
                 .collect();
             if is_private {
-                playlist.viewers = Some(v1::Viewers::default());
+                playlist.viewers = Some(Vec::new());
             }
 
             let restored =
@@ -235,21 +243,19 @@ impl Export {
 
 /// Restores a playlist for its owner if `keeps_owner` is set and the library has that account, and otherwise for the caller.
 async fn restore_playlist(
-    playlist: v1::SavedPlaylist,
+    playlist: SavedPlaylist,
     keeps_owner: bool,
     account: Option<&str>,
     context: &Context,
 ) -> Result<(), Failure> {
     if keeps_owner {
-        let request =
-            v1::RestorePlaylistRequest { playlist: Some(playlist.clone()), dry_run: false };
-        match context.query(request, rpc!(backup.restore_playlist)).await {
+        match add_rows(PLAYLISTS, &[Row::new(playlist.key(), &playlist)], context).await {
             Err(failure) if failure.code == ErrorCode::NotFound => {}
-            restored => return restored.map(drop),
+            restored => return restored,
         }
     }
 
-    let id = if playlist.kind() == v1::PlaylistKind::Named {
+    let id = if playlist.kind == Kind::Named {
         let request = v1::CreatePlaylistRequest {
             name: playlist.name,
             viewers: playlist.viewers.map(|_| v1::Viewers::default()),
@@ -262,7 +268,10 @@ async fn restore_playlist(
         }
         made.id
     } else if account == Some(&playlist.owner) || playlist.videos.is_empty() {
-        playlist.kind().name().to_owned()
+        let is_favourites = playlist.kind == Kind::Favourites;
+        let kind =
+            if is_favourites { v1::PlaylistKind::Favourites } else { v1::PlaylistKind::WatchLater };
+        kind.name().to_owned()
     } else {
         return Err(Failure::new(
             ErrorCode::Denied,
@@ -277,6 +286,17 @@ async fn restore_playlist(
                 rpc!(playlists.change_playlist),
             )
             .await?;
+    }
+    Ok(())
+}
+
+/// Adds rows as if the user had named them. The library refuses one that would give somebody access.
+async fn add_rows(table: &str, rows: &[Row], context: &Context) -> Result<(), Failure> {
+    for page in rows.chunks(PAGE_ITEMS_MAX as usize) {
+        let named_keys = page.iter().map(|row| row.key.clone()).collect();
+        let request =
+            v1::RestoreRowsRequest { table: table.to_owned(), named_keys, ..Default::default() };
+        check_accepted(send_pages(request, page.iter(), context).await?)?;
     }
     Ok(())
 }

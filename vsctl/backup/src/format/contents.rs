@@ -4,8 +4,9 @@
 //! - `v-stack/videos/ID.json` holds a [`Record`] and the SHA-256 of its JSON text.
 //! - `v-stack/runs.json` and `v-stack/history/ID.json` hold the [earlier runs](super::history).
 //! - `v-stack/reading.json` says [which files were read](super::reading).
-//! - `v-stack/access.json` and `v-stack/audit-CLUSTER.jsonl` hold
-//!   [accounts, links and the audit log](crate::tables::access).
+//! - `v-stack/inventory.json` lets a run [ask only for changes](super::inventory).
+//! - `v-stack/tables.json` and `v-stack/tables/` hold [accounts and all other tables](super::tables).
+//! - `v-stack/audit-CLUSTER.jsonl` is the audit log.
 //! - `v-stack/files/ab/abcd…` is a track, named by its SHA-256. With `--as-files`, tracks are named
 //!   by title and lie beside `v-stack`.
 
@@ -51,7 +52,7 @@ use crate::medium::{
 const FORMAT: u32 = 1;
 const HEADER_FILE: &str = "backup.json";
 const DELETE_HEADER: &str =
-    "check `--key-file`; the videos do not depend on this object, so it can be deleted";
+    "check `--key-file`; the videos do not depend on this file, so it can be deleted";
 /// The JSON key of the record in its file.
 const RECORD_KEY: &str = "video";
 
@@ -78,6 +79,9 @@ pub(crate) struct Header {
     /// How far the log of that incarnation was at the last run, so that a rollback is noticed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) position: Option<LogPosition>,
+    /// Whether the owner has asked for a backup that is not encrypted.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_clear_by_choice: bool,
 }
 
 /// A [`v1::LogPosition`] with a checksum, because a damaged one would stop a healthy library.
@@ -125,7 +129,7 @@ pub struct Record {
     pub(crate) description: String,
     pub(crate) tags: BTreeMap<String, String>,
     pub(crate) file_name: String,
-    pub(crate) created_at_ms: u64,
+    pub created_at_ms: u64,
     pub(crate) owner: String,
     /// The accounts that see a private video. None if every account sees it.
     pub(crate) viewers: Option<Vec<String>>,
@@ -280,9 +284,9 @@ impl Record {
         self.original().is_none() && self.file_name.is_empty()
     }
 
-    /// Turns a record from before a trim into that of a removed video of its own. The video's links, and its viewers if
-    /// the library has accounts, must not reach what was cut away.
-    pub(crate) fn as_former_file(&self, has_accounts: bool) -> Self {
+    /// Turns a record from before a trim into that of a removed video of its own. The video's links and viewers
+    /// must not reach what was cut away.
+    pub(crate) fn as_former_file(&self) -> Self {
         const REMARK: &str = " (former file)";
         let hash = Hash::of(
             format!("{} before {}", self.id, self.own.facts.replaced_ms.unwrap_or(0)).as_bytes(),
@@ -293,12 +297,18 @@ impl Record {
         Self {
             id: VideoId::from_random(std::array::from_fn(|at| hash.0[at])),
             title: title + REMARK,
-            viewers: has_accounts.then(Vec::new),
+            viewers: Some(Vec::new()),
             is_removed: true,
             views: 0,
             own: OwnSettings { facts, ..OwnSettings::default() },
             ..self.clone()
         }
+    }
+
+    /// Returns the record with these viewers as the video's own, whatever its folders have.
+    pub(crate) fn with_viewers(&self, viewers: Option<Vec<String>>) -> Self {
+        let own = OwnSettings { own_viewers: None, ..self.own.clone() };
+        Self { viewers, own, ..self.clone() }
     }
 
     /// Whether `name` is the id of its video, a prefix of that which is long enough, or its title.
@@ -526,7 +536,7 @@ impl Backup {
         }
 
         serde_json::from_slice(&text).map_err(|error| {
-            if medium.is_bucket() {
+            if !medium.has_plain_files() {
                 return damaged(&path, error).hint(DELETE_HEADER);
             }
             damaged(&path, error).hint(format!(

@@ -20,6 +20,9 @@ pub(crate) struct LastRun {
     /// failed.
     pub missing: Vec<MissingVideo>,
     pub(crate) access: AccessOutcome,
+    /// The run whose [inventory](super::inventory) the next one can go on from: this one once it has ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) inventory_ms: Option<u64>,
 }
 
 /// A video that a run still had to copy.
@@ -36,7 +39,7 @@ pub enum AccessOutcome {
     Saved,
     /// The library has no accounts.
     NotNeeded,
-    /// No admin ran it, its `vsd` was too old, or it did not get that far.
+    /// No admin ran it, there was no quorum, or it did not get that far.
     LeftOut,
 }
 

@@ -3,7 +3,12 @@
 pub mod chat;
 pub mod contents;
 pub mod history;
+pub(crate) mod inventory;
 pub mod last_run;
 pub(crate) mod of_manifest;
+mod old_tables;
 pub mod reading;
+pub(crate) mod row_history;
+pub(crate) mod rows;
 pub mod runs;
+pub(crate) mod tables;

@@ -22,15 +22,17 @@ use vs_core::{
     sync::lock,
 };
 
-use super::source::OWN;
+use super::{
+    sealed::{open_document, seal_document},
+    source::OWN,
+};
 
 /// For how long a request is repeated, before the run ends.
 pub(crate) const RETRY_TIMEOUT: Duration = Duration::from_secs(60);
 const DOCUMENTS_AT_ONCE: usize = 8;
-const SALT_BYTES: usize = 16;
 
 #[derive(Debug)]
-pub struct BucketFiles {
+pub(crate) struct BucketFiles {
     pub bucket: Bucket,
     pub key: Option<StorageKey>,
     root: PathBuf,
@@ -105,9 +107,7 @@ impl BucketFiles {
             stored => stored?,
         };
         let plain = match &self.key {
-            Some(key) => stored
-                .split_at_checked(SALT_BYTES)
-                .and_then(|(salt, sealed)| key.open(&[name.as_bytes(), salt].concat(), sealed)),
+            Some(key) => open_document(key, &name, &stored),
             None => Some(stored.to_vec()),
         };
         lock(&self.documents).insert(path, plain);
@@ -116,11 +116,8 @@ impl BucketFiles {
 
     pub(crate) async fn write_document(&self, path: &Path, text: &str) -> Result<(), Failure> {
         let name = self.key_of(path);
-        let salt: [u8; SALT_BYTES] = rand::random();
         let stored = Bytes::from(match &self.key {
-            Some(key) => {
-                [&salt[..], &key.seal(&[name.as_bytes(), &salt].concat(), text.as_bytes())].concat()
-            }
+            Some(key) => seal_document(key, &name, text),
             None => text.into(),
         });
         retry(RETRY_TIMEOUT, || put_checked(&self.bucket, &name, stored.clone())).await?;

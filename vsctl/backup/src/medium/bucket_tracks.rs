@@ -22,7 +22,6 @@ use vs_client::{
 };
 use vs_core::{
     bucket::{Store, StoreError},
-    cipher::TAG_BYTES,
     error::{ErrorCode, Failure},
     hash::Hasher,
     sync::lock,
@@ -33,10 +32,9 @@ use vsctl_transfer::download::fetch::{TrackSource, fetch_in_order};
 use super::{
     bucket::{BucketFiles, RETRY_TIMEOUT},
     scratch::scratch_error,
+    sealed::{BLOCK_BYTES, blocks_of, open_block, seal_block, sealed_bytes},
 };
 
-/// What is encrypted as one message, and read by one request. It is part of the format.
-const BLOCK_BYTES: usize = 8 << 20;
 const READS_AT_ONCE: usize = 3;
 /// A part is in memory, so it grows to this only to stay within the parts that every store takes.
 const PORTABLE_PART_BLOCKS_MAX: u64 = 32;
@@ -62,8 +60,7 @@ struct Sender<'a> {
 
 impl BucketFiles {
     pub(crate) fn stored_bytes(&self, plain_bytes: u64) -> u64 {
-        let tag_bytes = if self.key.is_some() { TAG_BYTES as u64 } else { 0 };
-        plain_bytes.saturating_add(blocks_of(plain_bytes) * tag_bytes)
+        if self.key.is_some() { sealed_bytes(plain_bytes) } else { plain_bytes }
     }
 
     pub(crate) async fn store_track(
@@ -115,33 +112,13 @@ impl BucketFiles {
         }
     }
 
-    async fn send(
-        &self,
-        name: &str,
-        TrackSource { connector, reader, track, task }: TrackSource<'_>,
-    ) -> Result<(), Failure> {
-        let blocks =
-            usize::try_from(blocks_per_part(track.bytes)).expect("a part fits into memory");
-        let part_bytes = BLOCK_BYTES * blocks;
-        let mut sender = Sender::begin(self, name, track.bytes).await?;
+    async fn send(&self, name: &str, source: TrackSource<'_>) -> Result<(), Failure> {
+        let bytes = source.track.bytes;
+        let blocks = usize::try_from(blocks_per_part(bytes)).expect("a part fits into memory");
 
-        task.start_stage("sending", &track.name, 0, track.bytes, "bytes");
-        let client = ChunkClient::new(connector);
-        let mut waiting = BytesMut::from(&track.init[..]);
-        for (no, _) in (0..).zip(&track.parts) {
-            let part = reader.part(&track.name, no).await.map_err(of_library)?;
-            let chunks = part.chunks().copied().collect();
-            let mut fetched = fetch_in_order(reader, part, chunks, &client);
-            while let Some(chunk) = fetched.try_next().await.map_err(of_library)? {
-                waiting.extend_from_slice(&chunk);
-                if waiting.len() > part_bytes {
-                    sender.send(waiting.split_to(part_bytes).freeze()).await?;
-                    task.set((sender.parts.len() * part_bytes) as u64, track.bytes);
-                }
-            }
-        }
-
-        sender.send(waiting.freeze()).await?;
+        let mut sender = Sender::begin(self, name, bytes).await?;
+        for_each_part(source, BLOCK_BYTES * blocks, async |part| Ok(sender.send(part).await?))
+            .await?;
         Ok(sender.finish().await?)
     }
 
@@ -205,10 +182,9 @@ impl BucketFiles {
             ReadMode::UntilAgreed => self.bucket.get_agreed(name, range, RETRY_TIMEOUT).await?,
         };
         match &self.key {
-            Some(key) => key
-                .open(&message_name(name, nth), &stored)
-                .map(Bytes::from)
-                .ok_or(StoreError::Changed),
+            Some(key) => {
+                open_block(key, name, nth, &stored).map(Bytes::from).ok_or(StoreError::Changed)
+            }
             None => Ok(stored),
         }
     }
@@ -276,7 +252,7 @@ impl<'a> Sender<'a> {
         let Some(key) = &self.files.key else { return plain };
         let mut stored = Vec::new();
         for block in plain.chunks(BLOCK_BYTES) {
-            stored.extend_from_slice(&key.seal(&message_name(self.name, self.blocks), block));
+            stored.extend_from_slice(&seal_block(key, self.name, self.blocks, block));
             self.blocks += 1;
         }
         stored.into()
@@ -292,6 +268,33 @@ impl<'a> Sender<'a> {
     }
 }
 
+/// Reads a track from the library, and hands it on in parts of one size. The last may be shorter.
+pub(super) async fn for_each_part(
+    TrackSource { connector, reader, track, task }: TrackSource<'_>,
+    part_bytes: usize,
+    mut store: impl AsyncFnMut(Bytes) -> Result<(), Failure>,
+) -> Result<(), Failure> {
+    task.start_stage("sending", &track.name, 0, track.bytes, "bytes");
+    let client = ChunkClient::new(connector);
+    let mut waiting = BytesMut::from(&track.init[..]);
+    let mut stored_bytes = 0;
+
+    for (no, _) in (0..).zip(&track.parts) {
+        let part = reader.part(&track.name, no).await.map_err(of_library)?;
+        let chunks = part.chunks().copied().collect();
+        let mut fetched = fetch_in_order(reader, part, chunks, &client);
+        while let Some(chunk) = fetched.try_next().await.map_err(of_library)? {
+            waiting.extend_from_slice(&chunk);
+            while waiting.len() > part_bytes {
+                store(waiting.split_to(part_bytes).freeze()).await?;
+                stored_bytes += part_bytes as u64;
+                task.set(stored_bytes, track.bytes);
+            }
+        }
+    }
+    store(waiting.freeze()).await
+}
+
 fn blocks_per_part(track_bytes: u64) -> u64 {
     let blocks = blocks_of(track_bytes);
     let portable = blocks.div_ceil(PORTABLE_PARTS_MAX).clamp(1, PORTABLE_PART_BLOCKS_MAX);
@@ -304,15 +307,6 @@ fn of_library(failure: Failure) -> Failure {
         ErrorCode::OtherServer | ErrorCode::Config => Failure { code: ErrorCode::Busy, ..failure },
         _ => failure,
     }
-}
-
-fn blocks_of(plain_bytes: u64) -> u64 {
-    plain_bytes.div_ceil(BLOCK_BYTES as u64)
-}
-
-/// An encrypted track is named by its content, so no other bytes are ever encrypted under this name.
-fn message_name(name: &str, block: u64) -> Vec<u8> {
-    [name.as_bytes(), &block.to_be_bytes()].concat()
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 
 use std::{
     fs::{self, File},
-    io::{self, Cursor},
+    io::{self, Cursor, Seek, Write},
     path::{Path, PathBuf},
 };
 
@@ -11,6 +11,7 @@ use tempfile::NamedTempFile;
 use tokio::task::block_in_place;
 use vs_client::s3::backup_marker::BACKUP_HEADER_KEY;
 use vs_core::{
+    cipher::StorageKey,
     error::{ErrorCode, Failure},
     hash::Hash,
 };
@@ -24,6 +25,8 @@ use super::{
     bucket::BucketFiles,
     folder::{self, FileMode},
     scratch::{Scratch, scratch_error},
+    sealed::sealed_bytes,
+    sealed_folder::SealedFolder,
 };
 
 #[derive(Debug)]
@@ -33,25 +36,48 @@ pub struct Medium {
     pub(crate) arguments: String,
     /// What a library knows it by.
     pub place: String,
-    /// `None` for a folder.
-    pub bucket: Option<BucketFiles>,
+    pub(super) storage: Storage,
+}
+
+#[derive(Debug)]
+pub(super) enum Storage {
+    Folder,
+    SealedFolder(SealedFolder),
+    Bucket(Box<BucketFiles>),
 }
 
 impl Medium {
+    fn bucket(&self) -> Option<&BucketFiles> {
+        match &self.storage {
+            Storage::Bucket(bucket) => Some(bucket),
+            Storage::Folder | Storage::SealedFolder(_) => None,
+        }
+    }
+
     pub(crate) fn is_bucket(&self) -> bool {
-        self.bucket.is_some()
+        self.bucket().is_some()
+    }
+
+    /// Whether other programs can read its files where they are.
+    pub(crate) fn has_plain_files(&self) -> bool {
+        matches!(self.storage, Storage::Folder)
+    }
+
+    pub(crate) fn key(&self) -> Option<&StorageKey> {
+        match &self.storage {
+            Storage::Folder => None,
+            Storage::SealedFolder(folder) => Some(&folder.key),
+            Storage::Bucket(bucket) => bucket.key.as_ref(),
+        }
     }
 
     /// What a track with this hash is named by.
     pub(crate) fn name_for(&self, hash: Hash) -> Hash {
-        self.bucket
-            .as_ref()
-            .and_then(|bucket| bucket.key.as_ref())
-            .map_or(hash, |key| key.pseudonym(hash))
+        self.key().map_or(hash, |key| key.pseudonym(hash))
     }
 
     pub(crate) fn exists(&self, path: &Path) -> bool {
-        match &self.bucket {
+        match self.bucket() {
             Some(bucket) => bucket.listed_bytes(path).is_some(),
             None => path.symlink_metadata().is_ok(),
         }
@@ -59,15 +85,16 @@ impl Medium {
 
     /// Whether a track of this length could be in the file.
     pub(crate) fn has_length(&self, path: &Path, bytes: u64) -> bool {
-        match &self.bucket {
-            Some(bucket) => bucket.listed_bytes(path) == Some(bucket.stored_bytes(bytes)),
-            None => fs::metadata(path).is_ok_and(|file| file.len() == bytes),
-        }
+        let stored_bytes = match self.bucket() {
+            Some(bucket) => bucket.listed_bytes(path),
+            None => fs::metadata(path).ok().map(|file| file.len()),
+        };
+        stored_bytes == Some(if self.key().is_some() { sealed_bytes(bytes) } else { bytes })
     }
 
     /// The files and folders in a folder.
     pub(crate) fn entries(&self, path: &Path) -> Result<Vec<PathBuf>, Failure> {
-        match &self.bucket {
+        match self.bucket() {
             Some(bucket) => Ok(bucket.entries(path)),
             None => folder::entries(path),
         }
@@ -75,9 +102,10 @@ impl Medium {
 
     /// One of the JSON files in `v-stack`.
     pub(crate) fn read_document(&self, path: &Path) -> io::Result<Vec<u8>> {
-        match &self.bucket {
-            Some(bucket) => bucket.document(path),
-            None => fs::read(path),
+        match &self.storage {
+            Storage::Folder => fs::read(path),
+            Storage::SealedFolder(folder) => folder.read_document(path),
+            Storage::Bucket(bucket) => bucket.document(path),
         }
     }
 
@@ -88,15 +116,16 @@ impl Medium {
         text: &str,
         mode: FileMode,
     ) -> Result<(), Failure> {
-        match &self.bucket {
-            Some(bucket) => bucket.write_document(path, text).await,
-            None => folder::write_file(path, text, mode),
+        match &self.storage {
+            Storage::Folder => folder::write_file(path, text.as_bytes(), mode),
+            Storage::SealedFolder(folder) => folder.write_document(path, text, mode),
+            Storage::Bucket(bucket) => bucket.write_document(path, text).await,
         }
     }
 
     /// Removes a file from the folder or bucket. A missing file is not an error.
     pub(crate) async fn remove(&self, path: &Path) -> Result<(), Failure> {
-        match &self.bucket {
+        match self.bucket() {
             Some(bucket) => bucket.remove(path).await,
             None => folder::remove_if_present(path),
         }
@@ -104,9 +133,22 @@ impl Medium {
 
     /// Reads a track. It fails only if a store does not tell.
     pub(crate) async fn has_content(&self, path: &Path, content: Content) -> Result<bool, Failure> {
-        match &self.bucket {
-            Some(bucket) => bucket.read_track(path, content, &mut io::empty()).await,
-            None => Ok(has_content(path, content.bytes, content.sha256).await),
+        self.fetch(path, content, &mut io::empty()).await
+    }
+
+    /// Fetches or decrypts a track to `to`, and returns whether it has this content. Plain files are read where they are.
+    async fn fetch(
+        &self,
+        path: &Path,
+        content: Content,
+        to: &mut (impl Write + Seek),
+    ) -> Result<bool, Failure> {
+        match &self.storage {
+            Storage::Folder => Ok(has_content(path, content.bytes, content.sha256).await),
+            Storage::SealedFolder(folder) => {
+                block_in_place(|| folder.read_track(path, content, to))
+            }
+            Storage::Bucket(bucket) => bucket.read_track(path, content, to).await,
         }
     }
 
@@ -116,28 +158,34 @@ impl Medium {
         path: &Path,
         source: TrackSource<'_>,
     ) -> Result<(), Failure> {
-        match &self.bucket {
-            Some(bucket) => Box::pin(bucket.store_track(path, source)).await,
-            None => folder::store_track(path, source).await,
+        match &self.storage {
+            Storage::Folder => folder::store_track(path, source).await,
+            Storage::SealedFolder(folder) => Box::pin(folder.store_track(path, source)).await,
+            Storage::Bucket(bucket) => Box::pin(bucket.store_track(path, source)).await,
         }
     }
 
-    /// Stores a local file that is synced. For a folder, it has to be on the same file system.
+    /// Stores a local file that is synced. For plain files, it has to be on the same file system.
     pub(crate) async fn store_file(
         &self,
         path: &Path,
         file: NamedTempFile,
         content: Content,
     ) -> Result<(), Failure> {
-        match &self.bucket {
-            Some(bucket) => Box::pin(bucket.store_file(path, file.path(), content)).await,
-            None => folder::store_file(path, file.path()),
+        match &self.storage {
+            Storage::Folder => folder::store_file(path, file.path()),
+            Storage::SealedFolder(folder) => {
+                block_in_place(|| folder.store_file(path, file.path(), content))
+            }
+            Storage::Bucket(bucket) => {
+                Box::pin(bucket.store_file(path, file.path(), content)).await
+            }
         }
     }
 
     /// Only for a backup that is not encrypted.
     pub(crate) async fn copy_track(&self, from: &Path, to: &Path) -> Result<(), Failure> {
-        match &self.bucket {
+        match self.bucket() {
             Some(bucket) => bucket.copy(from, to).await,
             None => folder::copy(from, to),
         }
@@ -149,29 +197,31 @@ impl Medium {
         path: &Path,
         content: Content,
     ) -> Result<Vec<u8>, Failure> {
-        let Some(bucket) = &self.bucket else {
+        if self.has_plain_files() {
             return fs::read(path).map_err(|error| file_error(path, "read", &error));
-        };
+        }
         let mut bytes = Cursor::new(Vec::new());
-        if bucket.read_track(path, content, &mut bytes).await? {
+        if self.fetch(path, content, &mut bytes).await? {
             Ok(bytes.into_inner())
         } else {
             Err(damaged_or_missing(path))
         }
     }
 
-    /// A track as a file on this machine. One from a bucket is verified, and goes with `scratch`.
+    /// A track as a plain file on this machine. One that is fetched or decrypted is verified, and goes with `scratch`.
     pub(crate) async fn local_track(
         &self,
         path: &Path,
         content: Content,
         scratch: &mut Scratch,
     ) -> Result<PathBuf, Failure> {
-        let Some(bucket) = &self.bucket else { return Ok(path.to_owned()) };
+        if self.has_plain_files() {
+            return Ok(path.to_owned());
+        }
 
         let local = scratch.path(&content.sha256.to_string())?;
         let mut file = File::create(&local).map_err(|error| scratch_error(&error))?;
-        if bucket.read_track(path, content, &mut file).await? {
+        if self.fetch(path, content, &mut file).await? {
             Ok(local)
         } else {
             Err(damaged_or_missing(path))
@@ -185,29 +235,27 @@ impl Medium {
         content: Content,
         to: &mut NamedTempFile,
     ) -> Result<(), Failure> {
-        let dest = to.path().to_owned();
-        let is_intact = match &self.bucket {
-            Some(bucket) => bucket.read_track(path, content, to).await.map_err(|failure| {
+        let is_intact = if self.has_plain_files() {
+            let mut from = File::open(path).map_err(|_| damaged_or_missing(path))?;
+            block_in_place(|| io::copy(&mut from, to.as_file_mut()))
+                .map_err(|error| file_error(path, "copy", &error))?;
+            has_content(to.path(), content.bytes, content.sha256).await
+        } else {
+            self.fetch(path, content, to).await.map_err(|failure| {
                 let is_local = matches!(failure.code, ErrorCode::NoSpace | ErrorCode::LocalFile);
                 if is_local {
                     failure.hint("free some space in the `--to` folder")
                 } else {
                     failure
                 }
-            })?,
-            None => {
-                let mut from = File::open(path).map_err(|_| damaged_or_missing(path))?;
-                block_in_place(|| io::copy(&mut from, to.as_file_mut()))
-                    .map_err(|error| file_error(path, "copy", &error))?;
-                has_content(&dest, content.bytes, content.sha256).await
-            }
+            })?
         };
         if is_intact { Ok(()) } else { Err(damaged_or_missing(path)) }
     }
 
     /// Whether it is a bucket that keeps what is deleted from it. `None` if its store does not tell.
     pub(crate) async fn keeps_versions(&self) -> Option<bool> {
-        let Some(files) = &self.bucket else { return Some(false) };
+        let Some(files) = self.bucket() else { return Some(false) };
         files.bucket.keeps_versions(BACKUP_HEADER_KEY).await.ok()
     }
 
@@ -218,7 +266,7 @@ impl Medium {
 
     /// Drops what interrupted runs have left of tracks that no run will continue.
     pub(crate) async fn drop_unfinished(&self) -> Result<(), Failure> {
-        match &self.bucket {
+        match self.bucket() {
             Some(bucket) => bucket.abort_unfinished().await,
             None => Ok(()),
         }

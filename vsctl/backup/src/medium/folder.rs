@@ -143,6 +143,13 @@ fn create_folder_of(file: &Path) -> Result<(), Failure> {
         .map_err(|error| file_error(folder, "create", &error))
 }
 
+/// Creates a file and its folder, or empties the file.
+pub(super) fn create_empty(path: &Path) -> Result<File, Failure> {
+    create_folder_of(path)?;
+    let emptied = create_if_missing(path).and_then(|file| file.set_len(0).map(|()| file));
+    emptied.map_err(|error| file_error(path, "write", &error))
+}
+
 /// Opens a file for writing, which then belongs to the owner of its folder.
 fn create_if_missing(path: &Path) -> io::Result<File> {
     let file = File::options().write(true).create(true).truncate(false).open(path)?;
@@ -158,10 +165,10 @@ pub(crate) enum FileMode {
 }
 
 /// Replaces a file atomically and durably.
-pub(crate) fn write_file(path: &Path, text: &str, mode: FileMode) -> Result<(), Failure> {
+pub(crate) fn write_file(path: &Path, bytes: &[u8], mode: FileMode) -> Result<(), Failure> {
     // Backups of earlier releases do not have all subfolders.
     create_folder_of(path)?;
-    write_and_rename(path, text, mode).map_err(|error| file_error(path, "write", &error))
+    write_and_rename(path, bytes, mode).map_err(|error| file_error(path, "write", &error))
 }
 
 /// Where a file is written before it gets its name.
@@ -169,7 +176,7 @@ pub(crate) fn temporary_path(path: &Path) -> PathBuf {
     path.with_extension("new")
 }
 
-fn write_and_rename(path: &Path, text: &str, mode: FileMode) -> io::Result<()> {
+fn write_and_rename(path: &Path, bytes: &[u8], mode: FileMode) -> io::Result<()> {
     // A file that an interrupted run has left is not reused, because it would keep its mode.
     let new = temporary_path(path);
     if new.symlink_metadata().is_ok() {
@@ -178,7 +185,7 @@ fn write_and_rename(path: &Path, text: &str, mode: FileMode) -> io::Result<()> {
 
     let mut file = File::options().write(true).create_new(true).mode(mode as u32).open(&new)?;
     inherit_owner(&new)?;
-    file.write_all(text.as_bytes())?;
+    file.write_all(bytes)?;
     file.sync_all()?;
 
     fs::rename(new, path)?;

@@ -7,4 +7,6 @@ pub mod files;
 pub mod folder;
 pub mod place;
 pub(crate) mod scratch;
+mod sealed;
+mod sealed_folder;
 pub(crate) mod source;

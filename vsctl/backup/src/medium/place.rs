@@ -1,17 +1,33 @@
 //! Where a backup is, and how it is opened there.
 
-use std::{fs::File, path::PathBuf};
+use std::{
+    fs::{self, File},
+    io::ErrorKind,
+    path::PathBuf,
+};
 
-use vs_client::s3::{backup_marker::BACKUP_HEADER_KEY, bucket::Bucket, options::StoreOptions};
+use vs_client::s3::{
+    backup_marker::{BACKUP_HEADER_KEY, BACKUP_MARKER_KEY, BackupMarker},
+    bucket::Bucket,
+    options::StoreOptions,
+};
 use vs_core::{
     bucket::Place,
     cipher::StorageKey,
     error::{ErrorCode, Failure},
     text::shell_quote_path,
 };
+use vs_export::written_files::file_error;
 use vsctl_base::{context::Context, key_file::KeyFile};
 
-use super::{bucket::BucketFiles, bucket_lock::BucketLock, files::Medium, folder};
+use super::{
+    bucket::BucketFiles,
+    bucket_lock::BucketLock,
+    files::{Medium, Storage},
+    folder::{self, FileMode},
+    sealed_folder::SealedFolder,
+    source::OWN,
+};
 
 /// Where a backup is, and what opens it.
 #[derive(Debug)]
@@ -47,14 +63,29 @@ impl BackupPlace {
         }
     }
 
-    /// The backup, if it is in a folder. Nothing is read or written for this.
+    /// The folder of the backup without its key, if it is in one. Nothing is read or written for this.
     pub(crate) fn as_folder(&self) -> Option<Medium> {
-        (!is_in_bucket(&self.dir.to_string_lossy())).then(|| self.in_folder())
+        (!is_in_bucket(&self.dir.to_string_lossy())).then(|| self.in_folder(None))
+    }
+
+    /// Whether a backup was begun there.
+    pub(crate) async fn has_backup(&self) -> Result<bool, Failure> {
+        Ok(match self.bucket(false)? {
+            Some(bucket) => bucket.backup_marker().await?.is_some(),
+            None => self.folder_marker(None)?.is_some(),
+        })
     }
 
     pub async fn open(&self) -> Result<Medium, Failure> {
-        let Some(bucket) = self.bucket(false)? else { return Ok(self.in_folder()) };
+        let bucket = self.bucket(false)?;
         let key = self.read_key()?;
+        let Some(bucket) = bucket else {
+            if let Some(marker) = self.folder_marker(key.as_ref())? {
+                marker.check_key(id_of(key.as_ref()).as_deref())?;
+            }
+            return Ok(self.in_folder(key));
+        };
+
         if let Some(marker) = bucket.backup_marker().await? {
             marker.check_key(id_of(key.as_ref()).as_deref())?;
         }
@@ -67,10 +98,7 @@ impl BackupPlace {
         sse: bool,
         context: &Context,
     ) -> Result<(Medium, Option<WriteLock>), Failure> {
-        let Some(bucket) = self.bucket(sse)? else {
-            let lock = (!context.dry_run).then(|| folder::lock(&self.dir, context)).transpose()?;
-            return Ok((self.in_folder(), lock.map(WriteLock::Folder)));
-        };
+        let Some(bucket) = self.bucket(sse)? else { return self.open_folder_to_write(context) };
 
         let key = match bucket.backup_marker().await? {
             Some(marker) => {
@@ -83,6 +111,62 @@ impl BackupPlace {
         let lock =
             if context.dry_run { None } else { Some(Box::new(BucketLock::take(&bucket).await?)) };
         Ok((self.in_bucket(bucket, key).await?, lock.map(WriteLock::Bucket)))
+    }
+
+    fn open_folder_to_write(
+        &self,
+        context: &Context,
+    ) -> Result<(Medium, Option<WriteLock>), Failure> {
+        let key_file = self.key_file.as_deref().map(KeyFile::read_or_draw).transpose()?;
+        let key = key_file.as_ref().map(KeyFile::key);
+        self.check_key_is_elsewhere()?;
+        let lock = (!context.dry_run).then(|| folder::lock(&self.dir, context)).transpose()?;
+
+        match (self.folder_marker(key.as_ref())?, &key_file) {
+            // A key file that is missing must not be taken for a new key.
+            (Some(marker), _) => marker.check_key(id_of(self.read_key()?.as_ref()).as_deref())?,
+            (None, Some(file)) => file.save_for_new_place(&self.dir.to_string_lossy(), context)?,
+            (None, None) => {}
+        }
+
+        let marker_path = self.dir.join(BACKUP_MARKER_KEY);
+        if key.is_some() && !context.dry_run && !marker_path.exists() {
+            let text = BackupMarker::new(id_of(key.as_ref())).text();
+            folder::write_file(&marker_path, text.as_bytes(), FileMode::Usual)?;
+        }
+        Ok((self.in_folder(key), lock.map(WriteLock::Folder)))
+    }
+
+    /// Returns `None` if the folder has no backup. Only an encrypted one has a marker file, so without one the backup is
+    /// clear, unless the key opens its header.
+    fn folder_marker(&self, key: Option<&StorageKey>) -> Result<Option<BackupMarker>, Failure> {
+        let path = self.dir.join(BACKUP_MARKER_KEY);
+        match fs::read(&path) {
+            Ok(text) => return BackupMarker::parse(&text, &self.dir.to_string_lossy()).map(Some),
+            Err(error)
+                if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {}
+            Err(error) => return Err(file_error(&path, "read", &error)),
+        }
+
+        let header = self.dir.join(BACKUP_HEADER_KEY);
+        let has_records =
+            !folder::entries(&self.dir.join(OWN).join("videos")).is_ok_and(|it| it.is_empty());
+        if !header.exists() && !has_records {
+            return Ok(None);
+        }
+        let key =
+            key.filter(|key| self.in_folder(Some((*key).clone())).read_document(&header).is_ok());
+        Ok(Some(BackupMarker::new(id_of(key))))
+    }
+
+    /// A key beside its backup protects nothing, and is lost with it.
+    fn check_key_is_elsewhere(&self) -> Result<(), Failure> {
+        let Some(file) = &self.key_file else { return Ok(()) };
+        if !PathBuf::from(folder::place_of(file)).starts_with(folder::place_of(&self.dir)) {
+            return Ok(());
+        }
+        Err(Failure::new(ErrorCode::Invalid, "the key file is inside the backup")
+            .hint("keep it elsewhere, such as in your home folder and in a password manager"))
     }
 
     /// Makes the prefix that of a new backup, and returns its key.
@@ -98,7 +182,7 @@ impl BackupPlace {
         }
 
         if let Some(file) = &key_file {
-            file.save(&self.dir.to_string_lossy(), context)?;
+            file.save_for_new_place(&self.dir.to_string_lossy(), context)?;
         }
         if !context.dry_run {
             bucket.put_backup_marker(id_of(key.as_ref())).await?;
@@ -125,7 +209,7 @@ impl BackupPlace {
         if is_in_bucket(&text) {
             return self.store.open(text.parse::<Place>()?, sse).map(Some);
         }
-        if sse || self.key_file.is_some() || self.store != StoreOptions::default() {
+        if sse || self.store != StoreOptions::default() {
             return Err(Failure::new(
                 ErrorCode::Invalid,
                 format!("{text} is a folder, but these options require a bucket"),
@@ -153,12 +237,13 @@ impl BackupPlace {
         Ok(self.key_file.as_deref().map(KeyFile::read).transpose()?.as_ref().map(KeyFile::key))
     }
 
-    fn in_folder(&self) -> Medium {
+    fn in_folder(&self, key: Option<StorageKey>) -> Medium {
+        let sealed = key.map(|key| SealedFolder { root: self.dir.clone(), key });
         Medium {
             root: self.dir.clone(),
             arguments: self.arguments(),
             place: folder::place_of(&self.dir),
-            bucket: None,
+            storage: sealed.map_or(Storage::Folder, Storage::SealedFolder),
         }
     }
 
@@ -167,7 +252,7 @@ impl BackupPlace {
             root: self.dir.clone(),
             arguments: self.arguments(),
             place: self.dir.to_string_lossy().parse::<Place>()?.to_string(),
-            bucket: Some(BucketFiles::open(&self.dir, bucket, key).await?),
+            storage: Storage::Bucket(Box::new(BucketFiles::open(&self.dir, bucket, key).await?)),
         })
     }
 }

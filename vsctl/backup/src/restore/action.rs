@@ -1,15 +1,14 @@
 //! What a restore does with one video.
 
-use vs_wire::v1;
+use vs_wire::v1::{self, VideoVerdict};
 
 use crate::format::contents::Record;
 
 /// What becomes of the details of videos that the library has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PresentVideos {
-    Keep,
-    /// The library was recovered from a state that is older than the backup.
-    CatchUp,
+    /// The library's verdict on each counts.
+    Merge,
     /// The user has named them, and a run.
     Reset,
 }
@@ -22,7 +21,7 @@ pub(crate) fn replaced_ms_of(video: &v1::Video) -> Option<u64> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum RestoreAction {
     Upload,
-    LeaveInTrash,
+    InTrash,
     /// The video was trimmed or got another file between the record and now.
     KeepOtherContent,
     Repair,
@@ -34,7 +33,7 @@ impl RestoreAction {
     pub(crate) fn of(record: &Record, video: Option<&v1::Video>) -> Self {
         let Some(video) = video else { return Self::Upload };
         if video.status() == v1::VideoStatus::Trashed {
-            Self::LeaveInTrash
+            Self::InTrash
         } else if replaced_ms_of(video) != record.own.facts.replaced_ms {
             Self::KeepOtherContent
         } else if video.damaged {
@@ -45,22 +44,25 @@ impl RestoreAction {
     }
 }
 
-impl PresentVideos {
-    /// Whether a video gets the details of its record. `is_edited` tells whether it was edited since a recovery, if the
-    /// library knows that.
-    pub(crate) fn resets(
-        self,
-        record: &Record,
-        video: &v1::Video,
-        is_edited: Option<bool>,
-    ) -> bool {
-        match self {
-            Self::Keep => false,
-            Self::Reset => true,
-            Self::CatchUp => {
-                is_edited != Some(true)
-                    && (record.revision > video.revision || record.revision == 0)
-            }
+/// How a video that the library does not show comes back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Comeback {
+    /// With the viewers that it had.
+    Open,
+    /// As a private video, which none of its links plays.
+    Closed,
+    /// It stays removed.
+    Refused,
+}
+
+impl Comeback {
+    /// `was_removed` says whether the backup's library had removed it, and `is_wanted` whether the user has asked for it
+    /// even so.
+    pub(crate) fn of(verdict: VideoVerdict, was_removed: bool, is_wanted: bool) -> Self {
+        match verdict {
+            VideoVerdict::Removed if !is_wanted => Self::Refused,
+            VideoVerdict::Add if !was_removed => Self::Open,
+            _ => Self::Closed,
         }
     }
 }

@@ -1,8 +1,8 @@
 //! Brings a backup into a library.
 
 pub mod action;
-mod catch_up;
 pub mod details;
+mod judge;
 pub mod named;
 pub mod present;
 pub mod reset;

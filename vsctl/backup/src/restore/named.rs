@@ -2,19 +2,24 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    text::is_same_text,
+    text::{is_same_text, sanitize},
 };
+use vs_export::tables::{FOLDER_RULES, PLAYLISTS};
 use vs_json::values::timestamp;
 use vs_library::folder::FolderPath;
+use vs_wire::v1;
 use vsctl_base::context::Context;
 
 use crate::{
-    format::{contents::Backup, history::History, runs::Run},
-    tables::{
-        access_file::SavedAccess,
-        channels, folders, playlists,
-        table::{Row, RowHistory},
+    format::{
+        contents::Backup,
+        history::History,
+        row_history::RowHistory,
+        rows::{CHANNELS, Row},
+        runs::Run,
+        tables::Tables,
     },
+    tables::restore::{print, send_pages},
 };
 
 /// What the user has named besides videos.
@@ -40,106 +45,109 @@ impl NamedRows {
     ) -> Result<(), Failure> {
         let history = History::read(backup)?;
         let run = until_ms.map(|until_ms| history.run_until(backup, until_ms)).transpose()?;
-        let finder = RowFinder { backup, history: &history, run };
-
-        let mut lists = Vec::new();
-        for name in &self.playlists {
-            let found =
-                finder.find(&playlists::read(backup)?, &format!("playlist `{name}`"), |list| {
-                    list.id == *name || is_same_text(&list.name, name)
-                })?;
-            lists.push(only_one(found, name, |list| {
-                format!("{}  owned by {}", list.id, list.owner)
-            })?);
-        }
-
-        let mut channels = Vec::new();
-        for name in &self.channels {
-            let found =
-                finder.find(&channels::read(backup)?, &format!("channel `{name}`"), |channel| {
-                    channel.id == *name || is_same_text(&channel.name, name)
-                })?;
-            channels.push(only_one(found, name, |channel| {
-                format!("{}  owned by {}", channel.id, channel.owner)
-            })?);
-        }
+        let finder = RowFinder { backup, tables: Tables::read(backup), history: &history, run };
 
         // A folder may have a rule for all videos, and one for each uploader.
-        let mut rules = Vec::new();
+        let mut found = Vec::new();
         for folder in &self.folders {
-            let current = SavedAccess::read(backup)?.unwrap_or_default().folders;
-            rules.extend(finder.find(
-                &current,
-                &format!("viewers for the folder `{folder}`"),
-                |rule| is_same_text(&rule.folder, folder.as_str()),
-            )?);
+            let rules = finder.find(FOLDER_RULES, "viewers for the folder", folder.as_str())?;
+            found.extend(rules.into_iter().map(|rule| (FOLDER_RULES, rule)));
+        }
+        for (table, names) in [(CHANNELS, &self.channels), (PLAYLISTS, &self.playlists)] {
+            for name in names {
+                found.push((table, only_one(finder.find(table, table, name)?, name)?));
+            }
         }
 
-        for rule in rules {
-            folders::restore_named(rule, context).await?;
-        }
-        for channel in channels {
-            channels::restore_named(channel, context).await?;
-        }
-        for list in lists {
-            playlists::restore_named(list, context).await?;
+        for (table, row) in found {
+            set_back(table, &row, context).await?;
         }
         Ok(())
     }
 }
 
-/// Looks for rows in one run, or in the current documents.
+/// Restores one row, and asks before that gives somebody access.
+async fn set_back(table: &str, row: &Row, context: &Context) -> Result<(), Failure> {
+    let send = |may_widen| {
+        let request = v1::RestoreRowsRequest {
+            table: table.to_owned(),
+            named_keys: vec![row.key.clone()],
+            may_widen,
+            dry_run: context.dry_run,
+            ..Default::default()
+        };
+        send_pages(request, [row].into_iter(), context)
+    };
+
+    let mut response = match send(false).await {
+        Err(refusal) if refusal.code == ErrorCode::NotConfirmed => {
+            if context.dry_run {
+                context.ui.plan(&sanitize(&format!("plan: {}", refusal.what)));
+            } else {
+                context.ui.confirm(&sanitize(&format!("{}; continue?", refusal.what))).await?;
+            }
+            send(true).await?
+        }
+        response => response?,
+    };
+
+    if std::mem::take(&mut response.restored) > 0 {
+        let noun = if table == FOLDER_RULES { "viewers of" } else { table };
+        let what = sanitize(&format!("the {noun} {}", row.name));
+        context.report_change(&format!("restore {what}"), &format!("restored {what}"));
+    }
+    print(table, response, context)
+}
+
+/// Looks for rows in one run, or in the current tables.
 struct RowFinder<'a> {
     backup: &'a Backup,
+    tables: Tables,
     history: &'a History,
     run: Option<Run>,
 }
 
 impl RowFinder<'_> {
-    /// Fails if no row is named so, with the newest run that has one as the hint.
-    fn find<T: Row>(
-        &self,
-        current: &[T],
-        what: &str,
-        is_named: impl Fn(&T) -> bool,
-    ) -> Result<Vec<T>, Failure> {
+    /// Fails if no row has this name or id, with the newest run that has one as the hint.
+    fn find(&self, table: &str, noun: &str, name: &str) -> Result<Vec<Row>, Failure> {
+        let is_named = |row: &Row| row.value["id"] == name || is_same_text(&row.name, name);
+        let current = self.tables.require(table)?.rows;
         let mut rows = match self.run {
-            Some(run) => RowHistory::read(self.backup)?.rows_at(current, run),
-            None => current.to_vec(),
+            Some(run) => RowHistory::read(self.backup)?.rows_at(table, &current, run),
+            None => current.clone(),
         };
-        rows.retain(&is_named);
+        rows.retain(is_named);
         if !rows.is_empty() {
             return Ok(rows);
         }
 
         let earlier = RowHistory::read(self.backup)?;
-        let other = self
-            .history
-            .runs
-            .items
-            .iter()
-            .rfind(|run| earlier.rows_at(current, **run).iter().any(&is_named));
+        let mut runs = self.history.runs.items.iter();
+        let other = runs.rfind(|run| earlier.rows_at(table, &current, **run).iter().any(is_named));
         let which = if self.run.is_some() { "that" } else { "the last" };
         Err(match other.and_then(|run| timestamp(run.date_ms())) {
-            Some(at) => Failure::new(ErrorCode::NotFound, format!("{which} run has no {what}"))
-                .hint(format!("found in another run: use `--at {at}`")),
+            Some(at) => {
+                Failure::new(ErrorCode::NotFound, format!("{which} run has no {noun} `{name}`"))
+                    .hint(format!("found in another run: use `--at {at}`"))
+            }
             None => Failure::new(
                 ErrorCode::NotFound,
-                format!("the backup has no {what} in any of its runs"),
+                format!("the backup has no {noun} `{name}` in any of its runs"),
             )
             .hint("check the spelling"),
         })
     }
 }
 
-fn only_one<T>(
-    mut found: Vec<T>,
-    name: &str,
-    describe: impl Fn(&T) -> String,
-) -> Result<T, Failure> {
+fn only_one(mut found: Vec<Row>, name: &str) -> Result<Row, Failure> {
     if found.len() == 1 {
         return Ok(found.remove(0));
     }
+
+    let describe = |row: &Row| {
+        let [id, owner] = ["id", "owner"].map(|key| row.value[key].as_str().unwrap_or_default());
+        format!("{id}  owned by {owner}")
+    };
     let mut failure = Failure::new(ErrorCode::Ambiguous, format!("the name `{name}` is ambiguous"));
     failure.why.extend(found.iter().map(describe));
     Err(failure.hint("specify the id instead"))

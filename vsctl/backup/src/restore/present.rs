@@ -9,53 +9,89 @@ use vs_core::{
 };
 use vs_export::added_tracks::lost_tracks;
 use vs_json::values::timestamp;
-use vs_wire::v1;
+use vs_wire::v1::{self, VideoVerdict};
 
 use super::{
-    action::PresentVideos, reset::Reset, reset_plan::ResetPlan, restorer::Restorer, sidecars,
+    action::PresentVideos,
+    reset::Reset,
+    reset_plan::{ResetPlan, ResetStep},
+    restorer::Restorer,
+    sidecars,
 };
 use crate::format::{contents::Record, history::History, runs::Run};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 impl Restorer<'_> {
-    /// Gives a video the details of its record, if that is asked for. Returns whether it has changed.
+    /// Gives a video the details of its record, as far as the library's verdict allows. Returns whether it has changed.
     pub(crate) async fn update_details(
         &self,
         record: &Record,
         video: &v1::Video,
     ) -> Result<bool, Failure> {
-        if self.present == PresentVideos::Keep {
+        if self.present == PresentVideos::Reset {
+            self.warn_of_other_owner(record, video);
+            return self.reset(record, video).reset_all().await;
+        }
+        if !self.verdicts.has_lost_changes {
             return Ok(false);
         }
 
         let reset = self.reset(record, video);
-        self.warn_of_other_owner(record, video);
+        let has_changed = match self.verdicts.of(record.id).verdict() {
+            VideoVerdict::Update => {
+                self.warn_of_other_owner(record, video);
+                self.update_without_widening(&reset).await?
+            }
+            VideoVerdict::Narrow => {
+                self.warn_of_other_owner(record, video);
+                if !reset.plan.steps.is_empty() {
+                    self.name_conflict(
+                        record,
+                        video,
+                        "was edited since the recovery; its details were kept",
+                    )?;
+                }
+                reset.narrow_viewers().await?
+            }
+            _ => false,
+        };
+        Ok(reset.add_missing().await? || has_changed)
+    }
 
-        let is_edited = self.edited.as_ref().map(|ids| ids.contains(&video.id));
-        if self.present.resets(record, video, is_edited) {
-            return reset.reset_all().await;
-        }
+    /// Takes the details of a record, but lets nobody see the video who does not see it now. Returns whether it has changed.
+    async fn update_without_widening(&self, whole: &Reset<'_>) -> Result<bool, Failure> {
+        let Reset { record, video, .. } = *whole;
+        let present = video.private.then(|| video.viewers.clone());
+        let common = whole.plan.narrowed_viewers.clone().or(present);
+        let narrow = self.reset_to(record, video, common);
 
-        // Other viewers may also come from a folder, which is no edit of the video.
-        if reset.plan.has_edit() || (is_edited != Some(false) && !reset.plan.steps.is_empty()) {
-            let last_run = self.last_run()?;
-            let why = if is_edited == Some(false) {
-                "differs from the backup"
-            } else {
-                "was edited since the recovery"
-            };
-            self.context.ui.message(&sanitize(&format!(
-                "! {} {why}; its details were kept. To restore them from the backup: \
-                 `vsctl backup restore {} {} --at {}`",
-                video.title,
-                self.backup.medium.arguments,
-                record.id.short(),
-                timestamp(last_run.date_ms()).map(|at| at.to_string()).unwrap_or_default()
-            )));
+        match narrow.reset_unless_wider().await {
+            Err(failure) if failure.code == ErrorCode::NotConfirmed => {
+                self.name_conflict(
+                    record,
+                    video,
+                    "has details in the backup that more people would see it with",
+                )?;
+                Ok(whole.plan.narrowed_viewers.is_some())
+            }
+            Ok(_) if whole.plan.widens => {
+                self.name_conflict(record, video, "has further viewers in the backup")?;
+                Ok(!narrow.plan.steps.is_empty())
+            }
+            outcome => outcome,
         }
-        let is_narrowed = reset.narrow_viewers().await?;
-        Ok(reset.add_missing().await? || is_narrowed)
+    }
+
+    fn name_conflict(&self, record: &Record, video: &v1::Video, what: &str) -> Result<(), Failure> {
+        let at = timestamp(self.last_run()?.date_ms()).map(|at| at.to_string()).unwrap_or_default();
+        self.context.ui.message(&sanitize(&format!(
+            "! {} {what}. To restore them from the backup: `vsctl backup restore {} {} --at {at}`",
+            video.title,
+            self.backup.medium.arguments,
+            record.id.short(),
+        )));
+        Ok(())
     }
 
     /// Leaves a video alone that was trimmed or got another file between its record and now. The
@@ -66,7 +102,10 @@ impl Restorer<'_> {
         video: &v1::Video,
         replaced_ms: Option<u64>,
     ) -> Result<(), Failure> {
-        if self.present == PresentVideos::CatchUp {
+        let verdict = self.verdicts.of(record.id).verdict();
+        if self.verdicts.has_lost_changes
+            && matches!(verdict, VideoVerdict::Update | VideoVerdict::Narrow)
+        {
             self.reset(record, video).narrow_viewers().await?;
         }
 
@@ -107,14 +146,22 @@ impl Restorer<'_> {
         let known = |names: &Vec<String>| {
             names.iter().filter(|name| self.has_account(name, record)).cloned().collect()
         };
-        let viewers = record.viewers.as_ref().map(known);
-        Reset {
-            backup: self.backup,
-            record,
-            video,
-            plan: ResetPlan::new(record, video, viewers),
-            context: self.context,
+        self.reset_to(record, video, record.viewers.as_ref().map(known))
+    }
+
+    fn reset_to<'a>(
+        &'a self,
+        record: &'a Record,
+        video: &'a v1::Video,
+        viewers: Option<Vec<String>>,
+    ) -> Reset<'a> {
+        // A library without accounts cannot change who sees a video.
+        let viewers = if self.has_accounts { viewers } else { video.private.then(Vec::new) };
+        let mut plan = ResetPlan::new(record, video, viewers);
+        if !self.has_accounts {
+            plan.steps.retain(|step| matches!(step, ResetStep::Edit(_)));
         }
+        Reset { backup: self.backup, record, video, plan, context: self.context }
     }
 
     /// A recovery brings back what was deleted after its snapshot, perhaps after it was made private.
@@ -169,6 +216,12 @@ impl Restorer<'_> {
         if is_edited || self.context.dry_run {
             return Ok(false);
         }
+
+        // A video that came back closed keeps the viewers that it has.
+        let stays_closed = self.verdicts.of(record.id).stays_closed || record.is_removed;
+        let closed =
+            stays_closed.then(|| record.with_viewers(video.private.then(|| video.viewers.clone())));
+        let record = closed.as_ref().unwrap_or(record);
 
         // The date is restored last, so with another date the earlier run may have ended too soon.
         if video.created_at_ms != record.created_at_ms {

@@ -21,6 +21,13 @@ use super::{
 };
 use crate::format::contents::{Backup, Record};
 
+/// What happens if the library refuses an edit because more people would see the video.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum OnWidening {
+    Ask,
+    Fail,
+}
+
 /// One video on its way to a record.
 pub(crate) struct Reset<'a> {
     pub backup: &'a Backup,
@@ -52,10 +59,14 @@ impl Reset<'_> {
         }
 
         let has_other_poster = self.make_room_for_poster().await?;
-        if !self.context.dry_run {
-            self.set_details().await?;
-        }
+        self.set_details(OnWidening::Ask).await?;
         Ok(self.add_missing().await? || has_other_poster || !self.plan.steps.is_empty())
+    }
+
+    /// Sets the details. Returns whether any has changed, or fails as not confirmed if more people would see the video.
+    pub(crate) async fn reset_unless_wider(&self) -> Result<bool, Failure> {
+        self.set_details(OnWidening::Fail).await?;
+        Ok(!self.plan.steps.is_empty())
     }
 
     /// Hides the video from those who did not see it in the record. Returns whether there are any.
@@ -80,23 +91,34 @@ impl Reset<'_> {
         Ok(has_tracks || has_messages)
     }
 
-    async fn set_details(&self) -> Result<(), Failure> {
+    async fn set_details(&self, on_widening: OnWidening) -> Result<(), Failure> {
+        if self.context.dry_run {
+            return Ok(());
+        }
         for step in self.plan.steps.clone() {
             match step {
                 ResetStep::SetViewers(viewers) => {
                     drop(set_viewers(self.record.id.to_string(), viewers, self.context).await?)
                 }
-                ResetStep::Edit(edit) => self.send(*edit).await?,
+                ResetStep::Edit(edit) => self.send(*edit, on_widening).await?,
             }
         }
         Ok(())
     }
 
     /// The library refuses a move by which more people see the video, as through a folder's link.
-    async fn send(&self, edit: v1::EditVideoRequest) -> Result<(), Failure> {
+    async fn send(
+        &self,
+        edit: v1::EditVideoRequest,
+        on_widening: OnWidening,
+    ) -> Result<(), Failure> {
         let context = self.context;
         let refusal = match context.mutate(edit.clone(), rpc!(meta.edit_video)).await {
-            Err(failure) if failure.code == ErrorCode::NotConfirmed => failure,
+            Err(failure)
+                if failure.code == ErrorCode::NotConfirmed && on_widening == OnWidening::Ask =>
+            {
+                failure
+            }
             edited => return edited.map(drop),
         };
 

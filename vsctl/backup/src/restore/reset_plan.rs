@@ -64,10 +64,6 @@ impl ResetPlan {
         }
         Self { steps, viewers, widens, narrowed_viewers }
     }
-
-    pub(crate) fn has_edit(&self) -> bool {
-        self.steps.iter().any(|step| matches!(step, ResetStep::Edit(_)))
-    }
 }
 
 /// `None` if the video has the record's title, description, tags and facts.

@@ -1,6 +1,6 @@
 //! Does for one video of a backup whatever its state in the library calls for.
 
-use std::{collections::BTreeSet, sync::OnceLock};
+use std::sync::OnceLock;
 
 use vs_client::rpc;
 use vs_core::{
@@ -12,7 +12,8 @@ use vs_wire::v1;
 use vsctl_base::context::Context;
 
 use super::{
-    action::{PresentVideos, RestoreAction, replaced_ms_of},
+    action::{Comeback, PresentVideos, RestoreAction, replaced_ms_of},
+    judge::Verdicts,
     reset::confirm_viewers,
     reset_plan::is_wider,
 };
@@ -34,8 +35,10 @@ pub(crate) struct Restorer<'a> {
     /// The names of the library's tiers.
     pub tiers: Vec<String>,
     pub(crate) present: PresentVideos,
-    /// The videos that were edited since the library was recovered, if it knows them all.
-    pub(crate) edited: Option<BTreeSet<String>>,
+    pub(crate) verdicts: Verdicts,
+    /// Whether the user has named the videos, or has asked for removed ones.
+    pub(crate) wants_removed: bool,
+    pub(crate) has_accounts: bool,
     /// Whether an upload goes on that an earlier restore has begun. One that was begun before the old
     /// nodes of a recovered library were removed would wait for them for ever.
     pub(crate) resumes_uploads: bool,
@@ -48,13 +51,35 @@ pub(crate) struct Restorer<'a> {
     pub(crate) context: &'a Context,
 }
 
-impl Restorer<'_> {
+impl<'a> Restorer<'a> {
+    /// Returns a restorer that only heals.
+    pub(crate) fn for_healing(backup: &'a Backup, context: &'a Context) -> Self {
+        Self {
+            backup,
+            cluster: backup.header.cluster.clone(),
+            accounts: None,
+            tiers: Vec::new(),
+            present: PresentVideos::Merge,
+            verdicts: Verdicts::default(),
+            wants_removed: false,
+            has_accounts: false,
+            resumes_uploads: false,
+            may_assign_accounts: false,
+            restored_accounts: &[],
+            last_run: OnceLock::new(),
+            context,
+        }
+    }
+
     pub(crate) async fn restore(&self, record: &Record) -> Result<Outcome, Failure> {
         let detail = self.find(record).await?.unwrap_or_default();
         let video = detail.video.clone().unwrap_or_default();
         match RestoreAction::of(record, detail.video.as_ref()) {
             RestoreAction::Upload => return self.restore_missing(record).await,
-            RestoreAction::LeaveInTrash => return Ok(Outcome::without_bytes(Status::Trashed)),
+            RestoreAction::InTrash if self.wants_removed => {
+                return self.take_from_trash(record).await;
+            }
+            RestoreAction::InTrash => return Ok(Outcome::without_bytes(Status::Trashed)),
             RestoreAction::KeepOtherContent => {
                 self.keep_other_content(record, &video, replaced_ms_of(&video)).await?;
                 return Ok(Outcome::without_bytes(Status::Present));
@@ -95,13 +120,71 @@ impl Restorer<'_> {
         Ok(can_heal)
     }
 
+    /// Makes a video in the trash a private one again, and repairs it if necessary.
+    async fn take_from_trash(&self, record: &Record) -> Result<Outcome, Failure> {
+        self.close(record).await?;
+
+        let mut bytes = 0;
+        if let Some(detail) = self.find(record).await?
+            && RestoreAction::of(record, detail.video.as_ref()) == RestoreAction::Repair
+        {
+            bytes = self.repair(record, &detail).await?;
+        }
+        Ok(Outcome { status: Status::Restored, bytes })
+    }
+
+    /// Has the library close the links to a removed video, and says that it is private.
+    async fn close(&self, record: &Record) -> Result<(), Failure> {
+        let mut notices = Vec::new();
+        if !self.context.dry_run {
+            let request = v1::CloseVideoRequest { video: record.id.to_string() };
+            notices = self.context.query(request, rpc!(backup.close_video)).await?.notices;
+        }
+
+        let is_in_doubt = self.verdicts.of(record.id).verdict() == v1::VideoVerdict::AddClosed;
+        let why = if is_in_doubt { "may have been removed" } else { "had been removed" };
+        let effect = if self.has_accounts {
+            format!("to change that: `vsctl video viewers {}`", record.id.short())
+        } else {
+            "that takes effect once the library has accounts".to_owned()
+        };
+        notices.insert(0, format!("it {why}, so it comes back private; {effect}"));
+        for notice in notices {
+            self.context.ui.message(&sanitize(&format!("! {}: {notice}", record.title)));
+        }
+        Ok(())
+    }
+
+    /// Refuses a video that only some accounts saw, since a library without accounts shows it to everybody.
+    fn check_can_hide(&self, record: &Record) -> Result<(), Failure> {
+        let viewers = record.viewers.as_deref();
+        let needs_accounts =
+            viewers.is_some_and(|names| !names.is_empty() || !record.owner.is_empty());
+        if self.has_accounts || !needs_accounts {
+            return Ok(());
+        }
+        Err(Failure::new(ErrorCode::Conflict, "it is private, and this library has no accounts")
+            .hint("run `vsctl cluster secure`, then restore again"))
+    }
+
     async fn restore_missing(&self, record: &Record) -> Result<Outcome, Failure> {
-        // An earlier run may be from before the video was made private, or was trimmed.
         let newest = self.backup.records.get(&record.id).unwrap_or(record);
-        if is_wider(record.viewers.as_deref(), newest.viewers.as_deref()) {
+        let was_removed = record.is_removed || newest.is_removed;
+        let comeback =
+            Comeback::of(self.verdicts.of(record.id).verdict(), was_removed, self.wants_removed);
+        if comeback == Comeback::Refused {
+            return Ok(Outcome::without_bytes(Status::Skipped));
+        }
+        self.check_can_hide(record)?;
+
+        // An earlier run may be from before the video was made private, or was trimmed.
+        if comeback == Comeback::Open
+            && is_wider(record.viewers.as_deref(), newest.viewers.as_deref())
+        {
             confirm_viewers(&record.title, record.viewers.as_deref(), self.context).await?;
         }
-        if record.own.facts.replaced_ms != newest.own.facts.replaced_ms && !self.context.dry_run {
+        let is_former = record.own.facts.replaced_ms != newest.own.facts.replaced_ms;
+        if comeback == Comeback::Open && is_former && !self.context.dry_run {
             let title = &record.title;
             let question = format!(
                 "revert \"{title}\" to before it was trimmed or replaced, including for its links?"
@@ -110,8 +193,13 @@ impl Restorer<'_> {
         }
 
         let bytes = self.check_original(record).await?;
+        let mut record = record.clone();
+        if comeback == Comeback::Closed {
+            self.close(&record).await?;
+            record = record.with_viewers(Some(Vec::new()));
+        }
         if !self.context.dry_run {
-            self.upload_missing(record).await?;
+            self.upload_missing(&record).await?;
         }
         Ok(Outcome { status: Status::Restored, bytes })
     }
@@ -131,10 +219,10 @@ impl Restorer<'_> {
     }
 
     /// Verifies the files of a video that has an original, and returns the size of all its files.
-    /// Joined tracks, and what comes from a bucket, are verified as they are read.
+    /// Joined tracks, and what is fetched or decrypted first, are verified as they are read.
     async fn check_original(&self, record: &Record) -> Result<u64, Failure> {
         let is_read_later = record.original().is_none() && !self.context.dry_run;
-        if self.backup.medium.is_bucket() || is_read_later {
+        if !self.backup.medium.has_plain_files() || is_read_later {
             return Ok(record.files.iter().map(|file| file.bytes).sum());
         }
         check_files(self.backup, &record.files).await

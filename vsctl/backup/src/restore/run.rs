@@ -1,13 +1,13 @@
 //! Uploads the videos that are missing from the library or damaged in it,
 //! under the same ids.
 
-use std::sync::OnceLock;
+use std::{collections::HashSet, sync::OnceLock};
 
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
-    text::sanitize,
+    text::{counted, sanitize},
 };
 use vs_wire::v1;
 use vsctl_base::{
@@ -15,13 +15,13 @@ use vsctl_base::{
     context::Context,
 };
 
-use super::{action::PresentVideos, catch_up, restorer::Restorer};
+use super::{action::PresentVideos, judge::Verdicts, restorer::Restorer};
 use crate::{
-    format::contents::Backup,
+    format::{contents::Backup, tables::Tables},
     known::BackupRegistration,
-    report::Report,
+    report::{Report, Status},
     selection::Selection,
-    tables::{access, channels, node_rows, notifiers, playlists, sinks, sources, watching},
+    tables::restore::{Phase, TableRestore},
 };
 
 /// Restores what is selected, and the removed `accounts`. Returns the failures that belong to no video.
@@ -45,17 +45,16 @@ pub async fn restore(
         warn_of_old_nodes(context).await?;
     }
 
-    let is_behind = library.is_behind(&backup.header, &cluster);
+    let tables = Tables::read(backup);
+    let table_restore = TableRestore::new(backup, &tables, &library, &cluster, context).await?;
+    table_restore.check_has_accounts(accounts)?;
+
+    // The accounts come first, so that the videos find their owners. If that fails, the videos are restored all the same.
     let mut other_failures = Vec::new();
     if selection.is_whole_backup() {
-        if is_behind {
-            other_failures
-                .extend(catch_up::close_again(backup, &library, accounts, context).await.err());
-        }
-
-        // The accounts come first, so that the videos find their owners. If that fails, the videos
-        // are restored all the same.
-        other_failures.extend(access::restore(backup, accounts, context).await.err());
+        table_restore.warn_of_gaps();
+        other_failures.extend(table_restore.unreadable_files());
+        other_failures.extend(table_restore.merge(Phase::BeforeVideos, accounts).await);
         if is_other_cluster {
             restore_settings(backup, current_settings, context).await?;
         }
@@ -65,18 +64,33 @@ pub async fn restore(
         report.add_unreadable(&backup.unreadable);
     }
 
-    let present = match selection.at {
-        Some(_) if !selection.videos.is_empty() => PresentVideos::Reset,
-        None if is_behind => PresentVideos::CatchUp,
-        _ => PresentVideos::Keep,
-    };
+    let mut removed = Vec::new();
+    if selection.is_whole_backup() {
+        removed.extend(backup.records.values().filter(|record| record.is_removed));
+    }
+    let judged = records.iter().chain(removed.iter().copied());
+    let mut verdicts = Verdicts::fetch(backup, &tables, &table_restore, judged, context).await?;
+
+    // The records of an earlier run are no news to the library, whatever it has lost.
+    verdicts.has_lost_changes &= selection.at.is_none();
+    removed.retain(|record| {
+        verdicts.has_lost_changes && verdicts.of(record.id).verdict() == v1::VideoVerdict::Back
+    });
+
+    let is_named = !selection.videos.is_empty();
     let restorer = Restorer {
         backup,
         cluster,
         accounts: viewer_names(context).await?,
         tiers: tier_names(backup, context).await?,
-        present,
-        edited: if is_behind { catch_up::edited_videos(context).await? } else { None },
+        present: if is_named && selection.at.is_some() {
+            PresentVideos::Reset
+        } else {
+            PresentVideos::Merge
+        },
+        verdicts,
+        wants_removed: is_named || selection.removed,
+        has_accounts: table_restore.has_accounts,
         resumes_uploads: !is_unclaimed,
         may_assign_accounts: selection.at.is_none() && (is_other_cluster || !accounts.is_empty()),
         restored_accounts: accounts,
@@ -93,13 +107,21 @@ pub async fn restore(
             outcome => report.add(record.id, &record.title, outcome),
         }
     }
-    if present == PresentVideos::CatchUp && selection.is_whole_backup() {
-        for record in backup.records.values().filter(|record| record.is_removed) {
-            other_failures.extend(restorer.warn_if_back(record).await.err());
-        }
+    for record in removed {
+        other_failures.extend(restorer.warn_if_back(record).await.err());
     }
+    warn_of_skipped(report, context);
 
-    other_failures.extend(restore_tables(backup, selection, is_behind, context).await);
+    if selection.is_whole_backup() {
+        other_failures.extend(table_restore.merge(Phase::AfterVideos, &[]).await);
+        if other_failures.is_empty() && !report.has_failures() {
+            other_failures.extend(table_restore.finish().await.err());
+        }
+    } else {
+        let ids = HashSet::<_>::from_iter(records.iter().map(|record| record.id.to_string()));
+        other_failures
+            .extend(table_restore.restore_rows_of(|video| ids.contains(video)).await.err());
+    }
 
     if !backup.has_header {
         context
@@ -114,30 +136,15 @@ pub async fn restore(
     Ok(other_failures)
 }
 
-/// Restores what refers to videos, and so comes after them. Returns the failures.
-async fn restore_tables(
-    backup: &Backup,
-    selection: &Selection,
-    is_behind: bool,
-    context: &Context,
-) -> Vec<Failure> {
-    let mut failures = Vec::new();
-
-    failures.extend(watching::restore(backup, context).await.err());
-    if selection.is_whole_backup() {
-        failures.extend(sinks::restore(backup, context).await.err());
-        failures.extend(notifiers::restore(backup, context).await.err());
-        failures.extend(channels::restore(backup, context).await.err());
-        failures.extend(playlists::restore(backup, context).await.err());
-        if is_behind {
-            failures.extend(access::warn_of_conflicts(backup, context).await.err());
-            failures.extend(playlists::warn_of_conflicts(backup, context).await.err());
-        }
-        failures.extend(sources::restore(backup, context).await.err());
-        failures.extend(node_rows::restore(backup, context).await.err());
+fn warn_of_skipped(report: &Report<'_>, context: &Context) {
+    let is_skipped = |status| matches!(status, Status::Skipped | Status::Trashed);
+    let count = report.videos.iter().filter(|video| is_skipped(video.status)).count();
+    if count > 0 {
+        context.ui.message(&format!(
+            "! skipped {} that this library has removed; to restore one as private, name it, or add `--removed`",
+            counted(count, "video")
+        ));
     }
-
-    failures
 }
 
 /// Gives the values of the backup to those settings that nobody has set in this library.
@@ -157,11 +164,10 @@ async fn restore_settings(
 /// The names of all accounts, and `group:NAME` for each group. None if the library refuses to list
 /// its accounts. That is no error: an operator may restore videos, but may not list accounts.
 async fn viewer_names(context: &Context) -> Result<Option<Vec<String>>, Failure> {
-    let accounts = match access::list_accounts(context).await {
-        Err(failure) if failure.code == ErrorCode::Denied => {
-            return Ok(None);
-        }
-        listed => listed?,
+    let accounts = match context.query(v1::ListAccountsRequest {}, rpc!(access.list_accounts)).await
+    {
+        Err(failure) if failure.code == ErrorCode::Denied => return Ok(None),
+        listed => listed?.items,
     };
     let mut names: Vec<_> = accounts.into_iter().map(|account| account.name).collect();
 

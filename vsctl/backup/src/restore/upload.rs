@@ -53,7 +53,7 @@ impl Restorer<'_> {
             limiter: BandwidthLimit::new(None),
             resumable: self.resumes_uploads
                 && record.original().is_some()
-                && !self.backup.medium.is_bucket(),
+                && self.backup.medium.has_plain_files(),
             cluster: self.cluster.clone(),
             roots: Vec::new(),
             session: None,

@@ -1,13 +1,4 @@
-//! Saves and restores what a library has besides its videos.
+//! Saves and restores what a library has besides its videos. Only an admin may.
 
-pub mod access;
-pub(crate) mod access_file;
-pub mod channels;
-pub mod folders;
-pub(crate) mod node_rows;
-pub mod notifiers;
-pub mod playlists;
-pub mod sinks;
-pub mod sources;
-pub mod table;
-pub mod watching;
+pub(crate) mod restore;
+pub(crate) mod save;

@@ -17,6 +17,7 @@ fn run_without_video_1(has_ended: bool) -> LastRun {
         has_ended,
         missing: vec![MissingVideo { id: id(1), title: "Party".to_owned() }],
         access: AccessOutcome::NotNeeded,
+        inventory_ms: None,
     }
 }
 
@@ -48,8 +49,8 @@ fn a_killed_run_does_not_name_what_it_has_copied() {
 fn another_library_may_not_erase_the_list_of_missing_videos() {
     let mut temp = TempBackup::new();
     temp.backup.header.last_run = Some(run_without_video_1(true));
-    assert!(check_keeps_list_of_missing(&temp.backup, "other", &[].into()).is_err());
-    assert!(check_keeps_list_of_missing(&temp.backup, "other", &[id(1)].into()).is_ok());
+    assert!(check_keeps_list_of_missing(&temp.backup, &[].into()).is_err());
+    assert!(check_keeps_list_of_missing(&temp.backup, &[id(1)].into()).is_ok());
 }
 
 #[test]

@@ -80,10 +80,10 @@ fn each_trim_leaves_a_former_content() {
 
 #[test]
 fn a_former_file_is_a_private_video_of_its_own() {
-    let former = record(1).as_former_file(true);
+    let former = record(1).as_former_file();
     assert_eq!(former.viewers, names(&[]));
     assert_ne!(former.id, id(1));
-    assert_ne!(former.id, trimmed(5).as_former_file(true).id);
+    assert_ne!(former.id, trimmed(5).as_former_file().id);
 }
 
 #[test]

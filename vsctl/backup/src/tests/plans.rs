@@ -4,12 +4,9 @@ use vs_library::naming::VideoFacts;
 use vs_wire::v1;
 
 use super::support::{names, record};
-use crate::{
-    format::contents::Record,
-    restore::{
-        action::{PresentVideos, RestoreAction},
-        reset_plan::{ResetPlan, ResetStep},
-    },
+use crate::restore::{
+    action::{Comeback, RestoreAction},
+    reset_plan::{ResetPlan, ResetStep},
 };
 
 /// Returns the video of an unchanged record.
@@ -42,10 +39,6 @@ fn action(video: &v1::Video) -> RestoreAction {
     RestoreAction::of(&record(1), Some(video))
 }
 
-fn catches_up(revision: u64, is_edited: Option<bool>) -> bool {
-    PresentVideos::CatchUp.resets(&Record { revision, ..record(1) }, &video(), is_edited)
-}
-
 #[test]
 fn an_unchanged_video_needs_no_step() {
     assert_eq!(ResetPlan::new(&record(1), &video(), None).steps, []);
@@ -55,7 +48,7 @@ fn an_unchanged_video_needs_no_step() {
 fn a_better_shown_title_is_no_edit() {
     let shown =
         v1::Video { title: "Party (2024)".to_owned(), stored_title: "Party".to_owned(), ..video() };
-    assert!(!ResetPlan::new(&record(1), &shown, None).has_edit());
+    assert_eq!(ResetPlan::new(&record(1), &shown, None).steps, []);
 }
 
 #[test]
@@ -111,7 +104,7 @@ fn a_damaged_video_is_repaired() {
 fn a_trashed_video_is_not_repaired() {
     assert_eq!(
         action(&v1::Video { damaged: true, status: v1::VideoStatus::Trashed.into(), ..video() }),
-        RestoreAction::LeaveInTrash
+        RestoreAction::InTrash
     );
 }
 
@@ -122,11 +115,14 @@ fn a_trimmed_video_is_not_repaired_from_its_uncut_file() {
 }
 
 #[test]
-fn an_edit_after_a_recovery_stays_whatever_its_revision() {
-    assert_eq!([catches_up(9, Some(true)), catches_up(9, Some(false))], [false, true]);
+fn a_removed_video_comes_back_only_on_request_and_then_closed() {
+    let comeback = |is_wanted| Comeback::of(v1::VideoVerdict::Removed, false, is_wanted);
+    assert_eq!([false, true].map(comeback), [Comeback::Refused, Comeback::Closed]);
 }
 
 #[test]
-fn the_revision_decides_if_the_library_does_not_know_its_edits() {
-    assert_eq!([0, 2, 3].map(|revision| catches_up(revision, None)), [true, false, true]);
+fn only_a_video_that_nobody_has_removed_comes_back_open() {
+    assert_eq!(Comeback::of(v1::VideoVerdict::Add, false, false), Comeback::Open);
+    assert_eq!(Comeback::of(v1::VideoVerdict::Add, true, true), Comeback::Closed);
+    assert_eq!(Comeback::of(v1::VideoVerdict::AddClosed, false, false), Comeback::Closed);
 }

@@ -1,4 +1,4 @@
-//! The first line, with the health of the cluster, and the last, with the keys.
+//! The first lines, with the health of the cluster and its backups, and the last, with the keys.
 
 use ratatui::{
     buffer::Buffer,
@@ -51,6 +51,14 @@ pub(super) fn draw_header(screen: &mut Buffer, area: Rect, console: &Console) {
 
     line.push_span(Span::styled(format!("{:>room$}", totals.join(" · ")), theme.dim()));
     line.render(area, screen);
+
+    if let Some(below) = area.rows().nth(1) {
+        let summaries = data.status.backups.iter().map(|backup| backup.summary(data.now_ms));
+        let text = format!(" backup {}", Vec::from_iter(summaries).join(" · "));
+        let has_all = data.status.backups.iter().any(|backup| backup.missing_videos == Some(0));
+        let style = if has_all { theme.dim() } else { theme.warn() };
+        Line::styled(truncate(&text, below.width.into()), style).render(below, screen);
+    }
 }
 
 fn health(data: &ClusterData, theme: Theme) -> Span<'static> {

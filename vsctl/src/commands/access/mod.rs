@@ -7,7 +7,7 @@ pub(crate) mod lists;
 pub(crate) mod login;
 pub(crate) mod owner;
 pub(crate) mod phone;
-mod prompt;
+pub(crate) mod prompt;
 pub(crate) mod secure;
 pub(crate) mod seen_by;
 pub(crate) mod share;

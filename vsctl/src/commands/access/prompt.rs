@@ -32,7 +32,7 @@ async fn read(
 }
 
 /// Asks for a secret on the terminal, without echo.
-pub(super) async fn ask(what: &'static str, app: &App) -> Result<String, Failure> {
+pub(crate) async fn ask(what: &'static str, app: &App) -> Result<String, Failure> {
     if !app.ui.can_prompt() {
         return Err(Failure::new(ErrorCode::Invalid, "cannot prompt: no terminal")
             .hint("pipe the password in, and add `--password-stdin`"));

@@ -10,7 +10,7 @@ use vs_core::{
 use vs_wire::v1::{self, create_token_request::Grant};
 use vsctl_terminal::app::App;
 
-use super::token::{self, Lifetime, LsArgs, NewToken, RevokeArgs};
+use super::token::{self, Lifetime, LsArgs, NewToken, ResumeArgs, RevokeArgs};
 use crate::{
     commands::{playlist_videos::find_videos, related::RelatedArgs},
     completion,
@@ -76,6 +76,9 @@ pub(crate) enum ShareCommand {
     #[command(after_help = "Examples:\n  vsctl share revoke 3f2a9c01\n  vsctl share revoke \
                             3f2a9c01 --dry-run")]
     Revoke(RevokeArgs),
+    /// Resume links that a restore has suspended
+    #[command(after_help = "Examples:\n  vsctl share resume 3f2a9c01\n  vsctl share resume --all")]
+    Resume(ResumeArgs),
 }
 
 /// Runs `vsctl share` or one of its subcommands.
@@ -83,6 +86,7 @@ pub(crate) async fn run(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
     match args.command {
         Some(ShareCommand::Ls(args)) => token::ls(&args, true, app).await,
         Some(ShareCommand::Revoke(args)) => token::revoke(args, app).await,
+        Some(ShareCommand::Resume(args)) => token::resume(args, app).await,
 
         None => make_link(args, app).await,
     }

@@ -283,6 +283,36 @@ pub(super) async fn ls(args: &LsArgs, links: bool, app: &App) -> anyhow::Result<
     Ok(Exit::Ok)
 }
 
+#[derive(Args, Debug)]
+pub(crate) struct ResumeArgs {
+    /// The id from `vsctl share ls`, or a unique prefix
+    #[arg(value_name = "ID", required_unless_present = "all")]
+    ids: Vec<String>,
+    /// Resume all suspended links
+    #[arg(long, conflicts_with = "ids")]
+    all: bool,
+}
+
+/// Lets links play again that a restore has suspended.
+pub(super) async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
+    TOKENS.check(&app.style)?;
+    let request = v1::ResumeLinksRequest { ids: args.ids, dry_run: app.dry_run };
+    let links = app.query(request, rpc!(access.resume_links)).await?.items;
+
+    for link in &links {
+        let what = sanitize(format!("link {} {}", link.id, link.label).trim_end());
+        app.report_change(&format!("resume {what}"), &format!("resumed {what}"));
+    }
+    if links.is_empty() {
+        app.ui.message("nothing to resume: no such link was suspended by a restore");
+    }
+    if !app.style.is_plain() {
+        let rows = Vec::from_iter(links.iter().map(|link| TokenRow::new(link, None)));
+        output::list(&app.style, &TOKENS, &rows, None)?;
+    }
+    Ok(Exit::Ok)
+}
+
 /// Ends a token, a session or a link, together with the links that it has made.
 pub(super) async fn revoke(RevokeArgs { id }: RevokeArgs, app: &App) -> anyhow::Result<Exit> {
     TOKENS.check(&app.style)?;

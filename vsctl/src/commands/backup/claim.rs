@@ -24,6 +24,6 @@ pub(crate) struct ClaimArgs {
 
 /// Runs `vsctl backup claim`.
 pub(super) async fn run(args: ClaimArgs, app: &App) -> anyhow::Result<Exit> {
-    vsctl_backup::claim::run(&args.place.into(), app).await?;
+    vsctl_backup::claim::run(&args.place.resolve(app).await?.0, app).await?;
     Ok(Exit::Ok)
 }

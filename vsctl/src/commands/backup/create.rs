@@ -39,6 +39,9 @@ pub(crate) struct CreateArgs {
     /// Name files by title, for use without V-Stack
     #[arg(long, conflicts_with = "key_file")]
     as_files: bool,
+    /// Do not encrypt, even if nodes encrypt at rest
+    #[arg(long, conflicts_with = "key_file")]
+    no_encrypt: bool,
     /// Read every file, and replace damaged ones
     #[arg(long)]
     verify: bool,
@@ -67,12 +70,25 @@ pub(super) async fn run(args: CreateArgs, app: &App) -> anyhow::Result<Exit> {
 }
 
 async fn run_locked(args: CreateArgs, app: &App) -> anyhow::Result<Exit> {
-    let CreateArgs { place, sse, as_files, verify, heal, prune, new, keep_days, keep_months } =
-        args;
-    let options = CreateOptions {
-        place: place.into(),
+    let CreateArgs {
+        place,
         sse,
         as_files,
+        no_encrypt,
+        verify,
+        heal,
+        prune,
+        new,
+        keep_days,
+        keep_months,
+    } = args;
+    let (place, target) = place.resolve(app).await?;
+    let bucket = target.and_then(|target| target.bucket).unwrap_or_default();
+    let options = CreateOptions {
+        place,
+        sse: sse || bucket.asks_server_to_encrypt,
+        as_files,
+        no_encrypt,
         verify,
         heal,
         new,

@@ -49,7 +49,7 @@ pub(super) async fn run(args: ExtractArgs, app: &App) -> anyhow::Result<Exit> {
         .into());
     }
 
-    let backup = args.place.open().await?;
+    let backup = args.place.open(app).await?;
 
     let incomplete =
         vsctl_backup::extract::run(&backup, &selection, &args.to, args.export, &mut report, app)

@@ -5,32 +5,41 @@ use std::path::PathBuf;
 use clap::Args;
 use vs_client::s3::options::StoreOptions;
 use vs_core::error::Failure;
+use vs_wire::v1;
 use vsctl_backup::{
     format::{contents::Backup, runs::parse_until_ms},
     medium::place::BackupPlace,
     selection::Selection,
 };
+use vsctl_terminal::app::App;
+
+use super::target;
 
 #[derive(Args, Debug)]
 pub(crate) struct PlaceArgs {
-    /// The backup folder, or s3://BUCKET/PREFIX
+    /// A folder, s3://BUCKET/PREFIX, or the name of a schedule
     dir: PathBuf,
     #[command(flatten)]
     store: StoreOptions,
-    /// The key of an encrypted backup in a bucket
+    /// The key of an encrypted backup
     #[arg(long, value_name = "FILE")]
     key_file: Option<PathBuf>,
 }
 
-impl From<PlaceArgs> for BackupPlace {
-    fn from(PlaceArgs { dir, store, key_file }: PlaceArgs) -> Self {
-        Self { dir, store, key_file }
-    }
-}
-
 impl PlaceArgs {
-    pub(super) async fn open(self) -> Result<Backup, Failure> {
-        Backup::open(BackupPlace::from(self).open().await?)
+    /// Returns the place, and the target if it was given by its name.
+    pub(super) async fn resolve(
+        self,
+        app: &App,
+    ) -> Result<(BackupPlace, Option<v1::BackupSchedule>), Failure> {
+        let Self { dir, store, key_file } = self;
+        let mut place = BackupPlace { dir, store, key_file };
+        let target = Box::pin(target::resolve(&mut place, app)).await?;
+        Ok((place, target))
+    }
+
+    pub(super) async fn open(self, app: &App) -> Result<Backup, Failure> {
+        Backup::open(self.resolve(app).await?.0.open().await?)
     }
 }
 

@@ -1,9 +1,12 @@
-//! `vsctl backup ls`: the runs that a backup keeps. It needs no cluster.
+//! `vsctl backup ls`: the runs that a backup keeps, or its videos. It needs no cluster.
+
+use std::cmp::Reverse;
 
 use clap::Args;
 use vs_core::error::Exit;
 use vs_json::values::{Timestamp, timestamp};
 use vsctl_backup::format::{contents::Record, history::History, runs::Run};
+use vsctl_base::text::short_id;
 use vsctl_terminal::{
     app::App,
     output::{
@@ -17,16 +20,20 @@ use super::flags::PlaceArgs;
 const AFTER_HELP: &str = "\
 Examples:
   vsctl backup ls /media/usb/films
+  vsctl backup ls /media/usb/films --videos
   vsctl backup ls s3://films/backup --key-file backup.key -o json
 
 To use a run, pass its time to `restore` or `extract` with --at.";
 
-/// List the runs in a backup, newest first
+/// List the runs or the videos in a backup, newest first
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct LsArgs {
     #[command(flatten)]
     place: PlaceArgs,
+    /// List the videos, without reading their files
+    #[arg(long)]
+    videos: bool,
 }
 
 row! {
@@ -57,10 +64,56 @@ static RUNS: Schema = Schema {
     ],
 };
 
+row! {
+    struct SavedVideoRow(record: &Record) {
+        id: String = record.id.to_string(),
+        title: String = record.title.clone(),
+        bytes: u64 = record.files.iter().map(|file| file.bytes).sum(),
+        created_at: Option<Timestamp> = timestamp(record.created_at_ms),
+        /// Whether it had left the library by the last run.
+        removed: bool = record.is_removed,
+    }
+}
+
+static VIDEOS: Schema = Schema {
+    id: "id",
+    keys: keys::<SavedVideoRow>,
+    columns: &[
+        Column::custom("id", "ID", |video, _| short_id(&human::text(video, "id"))).essential(),
+        Column::text("title", "TITLE").essential().elastic(),
+        Column::bytes("bytes", "SIZE"),
+        Column::time("created_at", "CREATED"),
+        Column::custom("removed", "STATE", |video, _| {
+            if video["removed"] == true { "removed" } else { "current" }.to_owned()
+        }),
+    ],
+};
+
+async fn list_videos(place: PlaceArgs, app: &App) -> anyhow::Result<Exit> {
+    VIDEOS.check(&app.style)?;
+    let backup = place.open(app).await?;
+
+    let mut records = Vec::from_iter(backup.records.values());
+    records.sort_by_key(|record| Reverse(record.created_at_ms));
+    output::list(
+        &app.style,
+        &VIDEOS,
+        &Vec::from_iter(records.into_iter().map(SavedVideoRow::new)),
+        None,
+    )?;
+
+    // A list that is missing videos must not pass for a whole one.
+    backup.unreadable.into_values().next().map_or(Ok(Exit::Ok), |failure| Err(failure.into()))
+}
+
 /// Runs `vsctl backup ls`.
 pub(super) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
+    if args.videos {
+        return list_videos(args.place, app).await;
+    }
+
     RUNS.check(&app.style)?;
-    let backup = args.place.open().await?;
+    let backup = args.place.open(app).await?;
     let history = History::read(&backup)?;
     for failure in history.unreadable.values() {
         app.ui.message(&format!("! {}", failure.what));

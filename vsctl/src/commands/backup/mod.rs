@@ -11,6 +11,7 @@ mod restore;
 mod schedule;
 pub(crate) mod snapshot;
 mod supervised;
+mod target;
 mod verify;
 
 use clap::Subcommand;

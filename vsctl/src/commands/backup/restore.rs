@@ -1,9 +1,13 @@
 //! `vsctl backup restore`.
 
 use clap::Args;
-use vs_core::error::Exit;
+use vs_core::{
+    error::{Exit, Failure},
+    text::sanitize,
+};
 use vs_library::folder::FolderPath;
 use vsctl_backup::{
+    format::contents::Backup,
     restore::{named::NamedRows, run::restore},
     selection::Selection,
 };
@@ -20,8 +24,8 @@ Examples:
   vsctl backup restore /media/usb/films \"Big Buck Bunny\" --at 2026-11-21
 
 Videos already in the library are not changed, unless they are damaged or named
-with --at. Rerun to resume. For admins, accounts and links are restored too.
-If the backup is incomplete, restores everything it can, then exits 8.";
+with --at. Removed videos come back private, and only if named or with --removed.
+Rerun to resume. If the backup is incomplete, restores what it can, then exits 8.";
 
 /// Restore missing videos from a backup
 #[derive(Args, Debug)]
@@ -48,8 +52,11 @@ pub(crate) struct RestoreArgs {
 
 /// Runs `vsctl backup restore`.
 pub(super) async fn run(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {
-    let backup = args.place.open().await?;
-    let selection = Selection::from(args.selection);
+    let backup = args.place.open(app).await?;
+    let mut selection = Selection::from(args.selection);
+    if app.is_interactive() {
+        find_by_words(&mut selection, &backup, app).await?;
+    }
     let named =
         NamedRows { playlists: args.playlists, channels: args.channels, folders: args.folders };
     if !named.is_empty() {
@@ -61,4 +68,30 @@ pub(super) async fn run(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {
 
     let others = restore(&backup, &selection, &args.accounts, &mut report, app).await?;
     report::finish(report, "uploaded", others, app)
+}
+
+/// Replaces each name that is only some words of a title by the id of that video, and asks if several have them.
+async fn find_by_words(
+    selection: &mut Selection,
+    backup: &Backup,
+    app: &App,
+) -> Result<(), Failure> {
+    for name in &mut selection.videos {
+        let matches = Selection::matches_by_words(backup, name);
+        let options = Vec::from_iter(
+            matches.iter().map(|it| sanitize(&format!("{}  {}", it.id.short(), it.title))),
+        );
+        let chosen = match options.as_slice() {
+            [] => continue,
+            [only] => {
+                app.ui.message(&format!("using {only}"));
+                0
+            }
+            _ => {
+                app.choose(&sanitize(&format!("several videos match `{name}`:")), &options).await?
+            }
+        };
+        *name = matches[chosen].id.to_string();
+    }
+    Ok(())
 }

@@ -1,4 +1,4 @@
-//! `vsctl backup schedule`: the backup that the cluster makes each night by itself.
+//! `vsctl backup schedule`: the backups that the cluster makes each night by itself.
 
 use std::path::Path;
 
@@ -25,14 +25,17 @@ use crate::{
 const AFTER_HELP: &str = "\
 Examples:
   vsctl backup schedule s3://films/backup --credentials-file keys --encrypt
-  vsctl backup schedule /media/usb/films --node n1";
+  vsctl backup schedule /media/usb/films --name usb --node n1";
 
-/// Back up now, and schedule a nightly backup
+/// Back up now, and add or update a nightly backup
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct ScheduleArgs {
-    /// s3://BUCKET/PREFIX, or a folder [default: show the schedule]
+    /// s3://BUCKET/PREFIX, or a folder [default: list the schedules]
     place: Option<String>,
+    /// Its name [default: that of the folder or bucket]
+    #[arg(long, requires = "place")]
+    name: Option<String>,
     /// The node with the folder, if there are several
     #[arg(long, value_name = "N", requires = "place")]
     node: Option<NodeId>,
@@ -42,9 +45,9 @@ pub(crate) struct ScheduleArgs {
     /// The time of day, in UTC
     #[arg(long, value_name = "HH:MM", default_value = "03:00", value_parser = parse_minute_of_day, requires = "place")]
     at: u32,
-    /// Disable the schedule; existing backups are kept
-    #[arg(long, conflicts_with = "place")]
-    off: bool,
+    /// Disable a schedule; its backup is kept
+    #[arg(long, value_name = "NAME", num_args = 0..=1, default_missing_value = "", conflicts_with = "place")]
+    off: Option<String>,
     #[command(flatten)]
     bucket: NewBucketOptions,
 }
@@ -57,89 +60,85 @@ fn parse_minute_of_day(text: &str) -> Result<u32, &'static str> {
 /// Runs `vsctl backup schedule`.
 pub(super) async fn run(args: &ScheduleArgs, app: &App) -> anyhow::Result<Exit> {
     SCHEDULES.check(&app.style)?;
-    let schedule = match &args.place {
-        Some(place) => {
-            let request = if is_in_bucket(place) {
-                prepare_bucket(place, args, app).await?
-            } else {
-                prepare_folder(place, args, app).await?
-            };
-            turn_on(place, request, app).await?
-        }
-        None if args.bucket != NewBucketOptions::default() => {
+    match (&args.place, &args.off) {
+        (Some(place), _) => turn_on(place, args, app).await?,
+        (None, _) if args.bucket != NewBucketOptions::default() => {
             return Err(Failure::new(ErrorCode::Invalid, "these options require a destination")
-                .hint("add s3://BUCKET/PREFIX")
+                .hint("add a folder, or s3://BUCKET/PREFIX")
                 .into());
         }
-        None if args.off => {
-            let schedule = set(v1::SetBackupScheduleRequest::default(), app).await?;
-            app.report_change("disable the nightly backup", "disabled the nightly backup");
-            schedule
+        (None, Some(name)) => {
+            set(v1::SetBackupScheduleRequest { name: name.clone(), ..Default::default() }, app)
+                .await?;
+            let what = sanitize(format!("the nightly backup {name}").trim_end());
+            app.report_change(&format!("disable {what}"), &format!("disabled {what}"));
         }
-        None => app.query(v1::GetBackupScheduleRequest {}, rpc!(tiers.get_backup_schedule)).await?,
-    };
-    if app.style.is_plain() && (args.place.is_some() || args.off) {
+        (None, None) => {}
+    }
+    if app.style.is_plain() && (args.place.is_some() || args.off.is_some()) {
         return Ok(Exit::Ok);
     }
 
-    let row = schedule.bucket.as_ref().map(|bucket| ScheduleRow::new(&schedule, bucket));
-    output::list(&app.style, &SCHEDULES, row.as_slice(), None)?;
-    if !schedule.error.is_empty() && app.style.is_for_people() {
-        app.ui.message(&sanitize(&format!("! {}", schedule.error)));
+    let request = v1::ListBackupSchedulesRequest {};
+    let schedules = app.query(request, rpc!(tiers.list_backup_schedules)).await?.items;
+    let rows = schedules.iter().filter_map(|it| Some(ScheduleRow::new(it, it.bucket.as_ref()?)));
+    output::list(&app.style, &SCHEDULES, &Vec::from_iter(rows), None)?;
+    for schedule in schedules.iter().filter(|it| !it.error.is_empty() && app.style.is_for_people())
+    {
+        app.ui.message(&sanitize(&format!("! {}: {}", schedule.name, schedule.error)));
     }
     Ok(Exit::Ok)
 }
 
-/// Has the cluster try the bucket, and saves a new key. Returns the request that sets the schedule.
-async fn prepare_bucket(
-    place: &str,
-    args: &ScheduleArgs,
-    app: &App,
-) -> Result<v1::SetBackupScheduleRequest, Failure> {
-    if args.node.is_some() || args.new {
-        return Err(Failure::new(
-            ErrorCode::Invalid,
-            "`--node` and `--new` apply only to a folder",
-        )
-        .hint("remove these options"));
-    }
-
-    let (bucket, key) = args.bucket.read(place, "backup", app).await?;
-    let trial = v1::SetBackupScheduleRequest {
+async fn turn_on(place: &str, args: &ScheduleArgs, app: &App) -> Result<(), Failure> {
+    let (node, (bucket, key)) = if is_in_bucket(place) {
+        if args.node.is_some() || args.new {
+            return Err(Failure::new(
+                ErrorCode::Invalid,
+                "`--node` and `--new` apply only to a folder",
+            )
+            .hint("remove these options"));
+        }
+        (None, args.bucket.read(place, "backup", app).await?)
+    } else {
+        let settings = args.bucket.read_for_folder(&place_of(Path::new(place)), "backup")?;
+        (Some(node_of_folder(place, args.node, app).await?), settings)
+    };
+    let request = v1::SetBackupScheduleRequest {
         bucket: Some(bucket),
         minute_of_day: args.at,
+        name: args.name.clone().unwrap_or_default(),
+        node,
+        is_new: args.new,
         dry_run: true,
-        ..Default::default()
     };
 
     // A mistake leaves no key behind, and nothing is encrypted with a key that is not saved.
-    app.query_long_running(trial.clone(), rpc!(tiers.set_backup_schedule)).await?;
+    app.query_long_running(request.clone(), rpc!(tiers.set_backup_schedule)).await?;
     if let Some(key) = key {
         key.save(place, app)?;
     }
-    Ok(trial)
+
+    let name = set(request, app).await?.name;
+    let plan =
+        format!("{place} now and then every night at {:02}:{:02} UTC", args.at / 60, args.at % 60);
+    app.report_change(
+        &format!("back up to {plan}, as `{name}`"),
+        &format!("backing up to {plan}, as `{name}`\n  check the result: vsctl backup schedule"),
+    );
+    Ok(())
 }
 
-async fn prepare_folder(
-    path: &str,
-    args: &ScheduleArgs,
-    app: &App,
-) -> Result<v1::SetBackupScheduleRequest, Failure> {
+async fn node_of_folder(path: &str, given: Option<NodeId>, app: &App) -> Result<u64, Failure> {
     let invalid = |what: String, hint: &str| Err(Failure::new(ErrorCode::Invalid, what).hint(hint));
     if !Path::new(path).is_absolute() {
         let hint = "specify the path on the node, such as /media/usb/films, or s3://BUCKET/PREFIX";
         return invalid(format!("{path} is not an absolute path"), hint);
     }
-    if args.bucket != NewBucketOptions::default() {
-        return invalid(
-            format!("{path} is a folder, but these options apply only to a bucket"),
-            "remove these options",
-        );
-    }
 
     let mut nodes = app.status().await?.nodes;
     nodes.retain(|node| !node.is_removed());
-    let node = match (args.node, nodes.as_slice()) {
+    let node = match (given, nodes.as_slice()) {
         (Some(node), _) => node.0,
         (None, [only]) => only.id,
         (None, _) => {
@@ -151,30 +150,7 @@ async fn prepare_folder(
     };
 
     warn_if_on_own_disk(Path::new(path), app).await?;
-    Ok(v1::SetBackupScheduleRequest {
-        bucket: Some(v1::BucketSettings { place: place_of(Path::new(path)), ..Default::default() }),
-        minute_of_day: args.at,
-        node: Some(node),
-        is_new: args.new,
-        dry_run: false,
-    })
-}
-
-async fn turn_on(
-    place: &str,
-    request: v1::SetBackupScheduleRequest,
-    app: &App,
-) -> Result<v1::BackupSchedule, Failure> {
-    let minute = request.minute_of_day;
-    let nightly = format!("every night at {:02}:{:02} UTC", minute / 60, minute % 60);
-    let schedule = set(request, app).await?;
-    app.report_change(
-        &format!("back up to {place} now and then {nightly}"),
-        &format!(
-            "backing up to {place} now and then {nightly}\n  check the result: vsctl backup schedule"
-        ),
-    );
-    Ok(schedule)
+    Ok(node)
 }
 
 async fn set(

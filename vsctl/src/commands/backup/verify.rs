@@ -18,7 +18,7 @@ pub(crate) struct VerifyArgs {
 
 /// Runs `vsctl backup verify`.
 pub(super) async fn run(args: VerifyArgs, app: &App) -> anyhow::Result<Exit> {
-    let backup = args.place.open().await?;
+    let backup = args.place.open(app).await?;
     let mut report = report::begin(app)?;
 
     let failure = vsctl_backup::verify::run(&backup, &mut report, app).await?;

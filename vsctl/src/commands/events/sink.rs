@@ -16,7 +16,7 @@ use vs_core::{
     text::{counted, sanitize},
 };
 use vs_wire::v1::{self, SinkAction, SinkState};
-use vsctl_base::{calls::fetch_sinks, text::how_to_start};
+use vsctl_base::calls::fetch_sinks;
 use vsctl_terminal::{
     app::App,
     output::{self, human},
@@ -230,7 +230,7 @@ async fn ls(app: &App) -> anyhow::Result<Exit> {
                     sink.name, sink.error
                 )));
             }
-            SinkState::NeedsSecret => app.ui.message(&how_to_start(sink)),
+            SinkState::NeedsSecret => app.ui.message(&format!("! {}", sink.how_to_start())),
             SinkState::Ok | SinkState::Paused => {}
         }
     }

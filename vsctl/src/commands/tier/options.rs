@@ -4,7 +4,10 @@ use std::path::PathBuf;
 
 use clap::Args;
 use vs_client::s3::options::StoreOptions;
-use vs_core::{bucket::Place, error::Failure};
+use vs_core::{
+    bucket::Place,
+    error::{ErrorCode, Failure},
+};
 use vs_wire::v1;
 use vsctl_base::key_file::KeyFile;
 use vsctl_terminal::app::App;
@@ -44,6 +47,33 @@ pub(crate) struct NewBucketOptions {
 }
 
 impl NewBucketOptions {
+    /// Reads the options for a folder, which is encrypted only on request, since it may have a clear backup already.
+    pub(crate) fn read_for_folder(
+        &self,
+        path: &str,
+        name: &str,
+    ) -> Result<(v1::BucketSettings, Option<KeyFile>), Failure> {
+        if self.sse || self.store != StoreOptions::default() {
+            let what = format!("{path} is a folder, but these options apply only to a bucket");
+            return Err(Failure::new(ErrorCode::Invalid, what).hint("remove these options"));
+        }
+
+        let key = self.key(self.encrypt, name)?;
+        let settings = v1::BucketSettings {
+            place: path.to_owned(),
+            key: key.as_ref().map(|key| key.secret.to_vec()).unwrap_or_default(),
+            may_be_plain: self.no_encrypt,
+            ..Default::default()
+        };
+        Ok((settings, key))
+    }
+
+    /// Returns the key of `--key-file`, or with `encrypts` that of `NAME.key`.
+    fn key(&self, encrypts: bool, name: &str) -> Result<Option<KeyFile>, Failure> {
+        let default_path = encrypts.then(|| PathBuf::from(format!("{name}.key")));
+        self.key_file.clone().or(default_path).as_deref().map(KeyFile::read_or_draw).transpose()
+    }
+
     /// Without `--key-file`, the key is in `NAME.key` in the current folder.
     pub(crate) async fn read(
         &self,
@@ -56,15 +86,7 @@ impl NewBucketOptions {
 
         let is_default = !self.no_encrypt
             && app.status().await?.nodes.iter().any(v1::NodeInfo::encrypts_at_rest);
-        let default_path =
-            (self.encrypt || is_default).then(|| PathBuf::from(format!("{name}.key")));
-        let key = self
-            .key_file
-            .clone()
-            .or(default_path)
-            .as_deref()
-            .map(KeyFile::read_or_draw)
-            .transpose()?;
+        let key = self.key(self.encrypt || is_default, name)?;
 
         let settings = v1::BucketSettings {
             place: place.to_string(),

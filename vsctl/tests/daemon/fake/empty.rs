@@ -71,6 +71,7 @@ answer! {
         create_token(CreateTokenRequest) -> TokenInfo;
         list_tokens(ListTokensRequest) -> ListTokensResponse;
         revoke_token(RevokeTokenRequest) -> TokenInfo;
+        resume_links(ResumeLinksRequest) -> ListTokensResponse;
         set_viewers(SetViewersRequest) -> SetViewersResponse;
         set_owner(SetOwnerRequest) -> SetOwnerResponse;
         list_audit(ListAuditRequest) -> ListAuditResponse;
