@@ -35,9 +35,6 @@ pub async fn run(
 ) -> Result<Option<Failure>, Failure> {
     let history = History::read(backup)?;
     let damaged_videos = check_videos(backup, &history, report, context).await?;
-    if !context.dry_run {
-        note_result(backup, damaged_videos, context).await;
-    }
 
     let incomplete = backup.check_complete(context).err();
     let tables = Tables::read(backup);
@@ -51,6 +48,10 @@ pub async fn run(
     if !backup.has_header {
         failures
             .push(Failure::new(ErrorCode::Integrity, "the settings file backup.json is missing"));
+    }
+
+    if !context.dry_run {
+        note_result(backup, damaged_videos, failures.is_empty(), context).await;
     }
 
     // A backup that is incomplete but not damaged has its own error and hint.
@@ -104,7 +105,12 @@ async fn check_videos(
 
 /// Tells the next run which videos to repair, and `vsctl doctor` what was found. A backup is often
 /// verified on a disk that is read-only, or far from its library, so neither has to work.
-async fn note_result(backup: &Backup, damaged: BTreeSet<VideoId>, context: &Context) {
+async fn note_result(
+    backup: &Backup,
+    damaged: BTreeSet<VideoId>,
+    is_intact: bool,
+    context: &Context,
+) {
     let damaged_videos = (damaged.len() + backup.unreadable.len()) as u64;
     if !damaged.is_empty() {
         let mut reading = Reading::read(backup);
@@ -117,7 +123,13 @@ async fn note_result(backup: &Backup, damaged: BTreeSet<VideoId>, context: &Cont
         let known = library.backup?;
         if find_cluster(context).await.ok()? == backup.header.cluster {
             let all_read_at_ms = context.began_at_ms;
-            known::note(v1::KnownBackup { all_read_at_ms, damaged_videos, ..known }, context).await;
+            // Damaged videos are counted. Any other damage leaves its videos unknown until the next run.
+            let coverage = known.coverage.filter(|_| is_intact || damaged_videos > 0);
+            known::note(
+                v1::KnownBackup { all_read_at_ms, damaged_videos, coverage, ..known },
+                context,
+            )
+            .await;
         }
         Some(())
     };

@@ -15,6 +15,7 @@ use vs_core::{
 use vs_library::folder::FolderPath;
 use vs_wire::v1::{self, create_token_request::Grant as Asked};
 use vsd_base::{boxed, call::Call, rpc::find_account, system::wall_ms};
+use vsd_core_state::meta::table::tokens::Suspension;
 use vsd_core_state::{
     access::{
         caller::{Caller, TokenHolder},
@@ -78,7 +79,7 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
         Some(_) if token.revoked_ms.is_some() => "revoked",
         _ if matches!(token.grant, Grant::Join { used_by: Some(_), .. }) => "used",
         Some(_) => "expired",
-        None if token.is_suspended || is_suspended(view, token)? => "suspended",
+        None if token.suspension.is_some() || is_suspended(view, token)? => "suspended",
         None => "valid",
     };
 
@@ -541,9 +542,11 @@ impl AccessService {
         }
         if request.ids.is_empty() {
             links = view.tokens()?;
-            links.retain(|link| may_manage(&call.caller, link));
+            links.retain(|link| {
+                link.suspension == Some(Suspension::Restored) && may_manage(&call.caller, link)
+            });
         }
-        links.retain(|link| link.is_suspended && link.is_open_link(wall_ms()));
+        links.retain(|link| link.suspension.is_some() && link.is_open_link(wall_ms()));
         if links.is_empty() {
             return Ok(Vec::new());
         }
@@ -553,7 +556,7 @@ impl AccessService {
         let resume = AccessCommand::LinksResume { hashes };
         change(&self.meta, &call.repeatable(), resume, subject, request.dry_run).await?;
 
-        let resumed = links.into_iter().map(|link| TokenRecord { is_suspended: false, ..link });
+        let resumed = links.into_iter().map(|link| TokenRecord { suspension: None, ..link });
         resumed.map(|link| to_wire(&view, &link)).collect()
     }
 

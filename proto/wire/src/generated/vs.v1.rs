@@ -4595,7 +4595,7 @@ pub struct ListTokensResponse {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ResumeLinksRequest {
-    /// Unique prefixes. None stands for all suspended links that the caller may revoke.
+    /// Unique prefixes. None stands for all restored links that the caller may revoke, except those of videos that had been removed.
     #[prost(string, repeated, tag = "1")]
     pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(bool, tag = "2")]

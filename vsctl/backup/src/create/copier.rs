@@ -48,6 +48,8 @@ pub(crate) struct Copier<'a> {
     to_read: BTreeSet<VideoId>,
     /// Whether that holds for new videos too, whose files an earlier run may have left.
     reads_all: bool,
+    /// Whether a video that an earlier run has saved had to be copied again.
+    pub(crate) has_lost_files: bool,
     /// The videos that were copied without a failure.
     copied: BTreeSet<VideoId>,
     /// With `--as-files`: the paths of the files of all runs, in lower case.
@@ -131,6 +133,7 @@ impl<'a> Copier<'a> {
             run_ms,
             to_read,
             reads_all,
+            has_lost_files: false,
             copied: BTreeSet::new(),
             taken,
         }
@@ -151,6 +154,7 @@ impl<'a> Copier<'a> {
             let outcome = if is_unchanged && self.has_all_files(video.id).await? {
                 Ok(Outcome::without_bytes(Status::Unchanged))
             } else {
+                self.has_lost_files |= is_unchanged;
                 match Box::pin(self.copy_video(video.id, removed_accounts)).await {
                     Err(failure) if self.ends_run(&failure) => return Err(failure),
                     outcome => outcome,

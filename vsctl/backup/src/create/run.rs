@@ -22,7 +22,7 @@ use vsctl_base::{
 use super::{copier::Copier, guards, heal, prune::PrunePlan, salvage};
 use crate::{
     format::{
-        contents::{Backup, Record},
+        contents::{Backup, FORMAT, Record},
         history::History,
         inventory::{Inventory, StoredInventory, VideoState},
         last_run::{AccessOutcome, LastRun, MissingVideo},
@@ -67,6 +67,13 @@ pub async fn open_locked(
     context: &Context,
 ) -> Result<(Medium, Option<WriteLock>), Failure> {
     options.place.check(options.sse)?;
+    if options.as_files && options.place.key_file.is_some() {
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            "an encrypted backup cannot name its files by title",
+        )
+        .hint("remove `--as-files`"));
+    }
 
     // Only a caller who sees every video may ask for the settings, so anybody else is refused here.
     fetch_settings(context).await?;
@@ -141,6 +148,7 @@ impl<'a> Update<'a> {
 
         backup.header.position =
             Some(guards::check_not_rolled_back(&backup, &cluster, context).await?);
+        backup.header.format = FORMAT;
         backup.header.cluster = cluster;
         backup.header.owner = Some(library.incarnation);
         backup.header.settings = fetch_settings(context)
@@ -184,17 +192,18 @@ impl<'a> Update<'a> {
             },
         )?;
 
-        if context.connection.stale.value {
-            context.ui.message(
-                "! with --stale a node may not list every video, so none are marked as removed",
-            );
-        } else {
-            update.mark_removed().await?;
-        }
         Ok(update)
     }
 
+    /// It comes before the copies, or a disk that is always full would keep a purged video unmarked.
     async fn mark_removed(&mut self) -> Result<(), Failure> {
+        if self.context.connection.stale.value {
+            self.context.ui.message(
+                "! with --stale a node may not list every video, so none are marked as removed",
+            );
+            return Ok(());
+        }
+
         let listed =
             BTreeSet::from_iter(self.inventory.oldest_first().into_iter().map(|(id, _)| id));
         let Copier { backup, history, run_ms, .. } = &mut self.copier;
@@ -302,7 +311,11 @@ impl<'a> Update<'a> {
             reading.take_share(&sizes, now_ms.saturating_sub(last_ms), now_ms)
         };
 
-        let known = v1::KnownBackup { place: backup.medium.place.clone(), ..known };
+        // What the library knows of its videos is about an earlier backup at this place, or about records that are lost.
+        let coverage = known.coverage.filter(|_| backup.has_header && backup.unreadable.is_empty());
+        let encryption = encryption_of(&backup).into();
+        let known =
+            v1::KnownBackup { place: backup.medium.place.clone(), coverage, encryption, ..known };
         Ok(Self {
             context,
             copier: Copier::new(backup, history, to_read, options.verify, context),
@@ -339,14 +352,19 @@ impl<'a> Update<'a> {
             self.copier.history.save_runs(&self.copier.backup).await?;
             self.note_in_library(self.known.clone()).await;
         }
+        self.mark_removed().await?;
 
         run.access = self.save_tables(&mut tables, kinds).await?;
         self.note_run(&run).await?;
         let removed_accounts = tables.removed_accounts();
         self.forget_accounts(&earlier_removed, &removed_accounts);
 
-        let failed =
-            self.copier.copy_videos(wanted, &mut self.inventory, &removed_accounts, report).await?;
+        let copied =
+            self.copier.copy_videos(wanted, &mut self.inventory, &removed_accounts, report).await;
+        if copied.is_err() && self.copier.has_lost_files && !context.dry_run {
+            self.note_in_library(v1::KnownBackup { coverage: None, ..self.known.clone() }).await;
+        }
+        let failed = copied?;
         if context.dry_run {
             return Ok(());
         }
@@ -464,7 +482,6 @@ impl<'a> Update<'a> {
             damaged_videos: (damaged.count() + unreadable.len()) as u64,
             keeps_versions,
             coverage: self.coverage(),
-            encryption: self.encryption().into(),
             ..self.known.clone()
         };
         self.note_in_library(known).await;
@@ -495,21 +512,20 @@ impl<'a> Update<'a> {
         Some(coverage)
     }
 
-    fn encryption(&self) -> v1::BackupEncryption {
-        let Backup { medium, header, .. } = &self.copier.backup;
-        if medium.key().is_some() {
-            v1::BackupEncryption::Encrypted
-        } else if header.is_clear_by_choice || header.as_files {
-            v1::BackupEncryption::Declined
-        } else {
-            v1::BackupEncryption::Missing
-        }
-    }
-
     async fn note_in_library(&self, known: v1::KnownBackup) {
         if self.has_quorum {
             known::note(known, self.context).await;
         }
+    }
+}
+
+fn encryption_of(Backup { medium, header, .. }: &Backup) -> v1::BackupEncryption {
+    if medium.key().is_some() {
+        v1::BackupEncryption::Encrypted
+    } else if header.is_clear_by_choice || header.as_files {
+        v1::BackupEncryption::Declined
+    } else {
+        v1::BackupEncryption::Missing
     }
 }
 

@@ -203,15 +203,16 @@ impl Exporter<'_> {
         let earlier = self.folder.earlier_ids();
         let mut viewers = HashMap::new();
         for id in ids.filter(|id| earlier.contains(id)) {
+            // The files of a cached video have its viewers already, and `None` narrows nothing.
             if self.cached.contains_key(&id) {
                 viewers.insert(id, None);
                 continue;
             }
             match self.detail_of(id).await {
-                Ok(detail) => drop(
-                    viewers
-                        .insert(id, detail.video.and_then(|it| it.private.then_some(it.viewers))),
-                ),
+                Ok(detail) => {
+                    let video = detail.video.unwrap_or_default();
+                    viewers.insert(id, video.private.then_some(video.viewers));
+                }
                 Err(failure) if failure.code == ErrorCode::NotFound => {}
                 Err(failure) => return Err(failure),
             }

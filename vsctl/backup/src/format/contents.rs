@@ -49,7 +49,8 @@ use crate::medium::{
     source::OWN,
 };
 
-const FORMAT: u32 = 1;
+/// Format 2 has its tables in `tables/`, where an earlier `vsctl` would silently miss them.
+pub(crate) const FORMAT: u32 = 2;
 const HEADER_FILE: &str = "backup.json";
 const DELETE_HEADER: &str =
     "check `--key-file`; the videos do not depend on this file, so it can be deleted";

@@ -154,6 +154,7 @@ fn rows_of(file: &str, document: Value) -> Vec<(&'static str, Vec<Row>)> {
             vec![(REMOVED_SOURCES, sources.iter().map(|it| Row::new(it.key(), it)).collect())]
         }
         "watching" => rows_of_watching(&document),
+        // The remaining file is `rows.json`.
         _ => {
             let rows = items(document).into_iter().enumerate();
             let rows = rows.map(|(at, value)| Row { key: at.to_string(), value, ..Row::default() });

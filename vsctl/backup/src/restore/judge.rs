@@ -1,6 +1,6 @@
 //! Asks the library what a restore is to do with each video of a backup.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use vs_client::rpc;
 use vs_core::{error::Failure, id::VideoId, limit::PAGE_ITEMS_MAX};
@@ -10,7 +10,7 @@ use vsctl_base::context::Context;
 use crate::{
     format::{
         contents::{Backup, Record},
-        inventory::{Inventory, StoredInventory},
+        inventory::{Inventory, StoredInventory, VideoState},
         last_run::AccessOutcome,
         rows::Origin,
         tables::Tables,
@@ -21,6 +21,8 @@ use crate::{
 #[derive(Debug, Default)]
 pub(crate) struct Verdicts {
     by_video: HashMap<VideoId, v1::JudgedVideo>,
+    /// The videos whose records are as their stamps say.
+    stamped: HashSet<VideoId>,
     /// Whether the backup may have changes that the library has lost in a recovery.
     pub(crate) has_lost_changes: bool,
 }
@@ -37,6 +39,11 @@ impl Verdicts {
         let stored = StoredInventory::read(backup).filter(|stored| stored.is_current(backup));
         let Inventory { checkpoint, videos: listed, .. } = stored.unwrap_or_default().inventory;
 
+        let saved = listed
+            .iter()
+            .filter(|(_, video)| video.state == VideoState::Saved && !checkpoint.is_empty());
+        let mut verdicts = Self { stamped: saved.map(|(id, _)| *id).collect(), ..Self::default() };
+
         let has_saved_rows = backup.access_outcome() == Some(AccessOutcome::Saved);
         let accounts = if has_saved_rows { tables.accounts() } else { None };
         let source = restore.source_of(&Origin {
@@ -46,7 +53,6 @@ impl Verdicts {
             saved_at_ms: accounts.map_or(0, |accounts| accounts.origin.saved_at_ms),
         });
 
-        let mut verdicts = Self::default();
         for page in Vec::from_iter(records).chunks(PAGE_ITEMS_MAX as usize) {
             let videos = page.iter().map(|record| v1::SavedVideo {
                 id: record.id.to_string(),
@@ -61,6 +67,13 @@ impl Verdicts {
             verdicts.by_video.extend(page.iter().map(|record| record.id).zip(judged.items));
         }
         Ok(verdicts)
+    }
+
+    /// Whether a record that the library calls newer really is. Without a stamp, only its revision can tell.
+    pub(crate) fn is_newer(&self, record: &Record, video: &v1::Video) -> bool {
+        self.stamped.contains(&record.id)
+            || record.revision > video.revision
+            || record.revision == 0
     }
 
     pub(crate) fn of(&self, id: VideoId) -> v1::JudgedVideo {

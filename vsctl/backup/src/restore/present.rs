@@ -39,7 +39,7 @@ impl Restorer<'_> {
 
         let reset = self.reset(record, video);
         let has_changed = match self.verdicts.of(record.id).verdict() {
-            VideoVerdict::Update => {
+            VideoVerdict::Update if self.verdicts.is_newer(record, video) => {
                 self.warn_of_other_owner(record, video);
                 self.update_without_widening(&reset).await?
             }
@@ -71,7 +71,7 @@ impl Restorer<'_> {
                 self.name_conflict(
                     record,
                     video,
-                    "has details in the backup that more people would see it with",
+                    "keeps its details, since those in the backup would show it to more people",
                 )?;
                 Ok(whole.plan.narrowed_viewers.is_some())
             }

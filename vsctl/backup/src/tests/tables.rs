@@ -144,8 +144,10 @@ fn the_limits_in_an_old_role_are_read() {
     let kid =
         json!({ "name": "kid", "role": "viewer, rated up to 12 (limited)", "only": ["Kids"] });
     let teen = json!({ "name": "teen", "role": "uploader, age 16" });
+    // An earlier `vsctl` has dropped the folders, which it did not know.
+    let stripped = json!({ "name": "tot", "role": "viewer (limited)" });
     let groups = json!([{ "name": "family", "members": ["kid"] }]);
-    write_old_access(&temp, &json!({ "accounts": [kid, teen], "groups": groups }));
+    write_old_access(&temp, &json!({ "accounts": [kid, teen, stripped], "groups": groups }));
 
     let rows = Tables::read(&temp.backup).require("account").unwrap().rows;
     let limits = |row: &Row| {
@@ -153,6 +155,7 @@ fn the_limits_in_an_old_role_are_read() {
     };
     assert_eq!(limits(&rows[0]), json!(["viewer", ["Kids"], 12, [], ["family"]]));
     assert_eq!(limits(&rows[1]), json!(["uploader", null, 16, null, []]));
+    assert_eq!(limits(&rows[2]), json!(["viewer", [], null, null, []]));
 }
 
 #[test]

@@ -288,7 +288,7 @@ pub(crate) struct ResumeArgs {
     /// The id from `vsctl share ls`, or a unique prefix
     #[arg(value_name = "ID", required_unless_present = "all")]
     ids: Vec<String>,
-    /// Resume all suspended links
+    /// Resume all, except the links of removed videos
     #[arg(long, conflicts_with = "ids")]
     all: bool,
 }
@@ -304,7 +304,7 @@ pub(super) async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> 
         app.report_change(&format!("resume {what}"), &format!("resumed {what}"));
     }
     if links.is_empty() {
-        app.ui.message("nothing to resume: no such link was suspended by a restore");
+        app.ui.message("nothing to resume; `vsctl share ls` shows which links are suspended");
     }
     if !app.style.is_plain() {
         let rows = Vec::from_iter(links.iter().map(|link| TokenRow::new(link, None)));

@@ -5,7 +5,7 @@ use std::{path::Path, time::Duration};
 use vs_client::{rpc, s3::credentials::Credentials};
 use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
-use vsctl_backup::medium::place::BackupPlace;
+use vsctl_backup::medium::{folder::place_of, place::BackupPlace};
 use vsctl_base::key_file::KeyFile;
 use vsctl_terminal::app::App;
 
@@ -62,6 +62,9 @@ async fn find(word: &Path, app: &App) -> Result<Option<v1::BackupSchedule>, Fail
 
     let target = targets.into_iter().find(|target| target.name == name);
     match &target {
+        Some(v1::BackupSchedule { bucket: Some(bucket), .. }) if place_of(word) == bucket.place => {
+            Ok(None)
+        }
         Some(v1::BackupSchedule { bucket: Some(bucket), .. }) if is_folder => Err(Failure::new(
             ErrorCode::Ambiguous,
             format!("`{name}` is both the name of a backup and a folder"),

@@ -7,10 +7,10 @@ use vs_core::{error::Failure, id::VideoId};
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call};
 use vsd_core_state::meta::{
-    Command,
+    Command, View,
     table::{
         notes::{BackupEncryption, COVERAGE_EXCEPTIONS_MAX, Coverage, KnownBackup},
-        stamps::Position,
+        stamps::{Position, RowId},
     },
 };
 use vsd_meta::Meta;
@@ -80,12 +80,38 @@ pub(crate) async fn note(meta: &Meta, call: &Call, backup: v1::KnownBackup) -> R
         is_disk_unknown: backup.is_disk_unknown,
     };
 
+    let state = meta.read().await?;
+    if let Some(coverage) = &mut known.coverage {
+        coverage.trashed = covered_before(&state.view(), &known.place, &coverage.trashed)?;
+    }
+
     // Nodes of the previous release would drop these.
-    if !meta.local().view().upgrade()?.is_current() {
+    if !state.view().upgrade()?.is_current() {
         known.coverage = None;
         known.encryption = None;
     }
     meta.change(&call.repeatable(), Command::BackupNote(known), false).await.map(drop)
+}
+
+/// Returns those of some videos that the backup at a place is known to have. No run copies a video in the trash, so its
+/// record may be from before it got another file.
+fn covered_before(
+    view: &View<'_>,
+    place: &str,
+    videos: &BTreeSet<VideoId>,
+) -> Result<BTreeSet<VideoId>, Failure> {
+    let earlier = view.notes()?.backups.into_iter().find(|backup| backup.place == place);
+    let Some(coverage) = earlier.and_then(|backup| backup.coverage) else {
+        return Ok(BTreeSet::new());
+    };
+
+    let mut covered = BTreeSet::new();
+    for id in videos {
+        let stamp = view.stamp(RowId::video(*id))?;
+        covered
+            .extend(view.video(*id)?.filter(|video| coverage.includes(video, &stamp)).map(|_| *id));
+    }
+    Ok(covered)
 }
 
 /// Returns `None` if too many videos are missing to list them. Further videos in the trash count as not backed up.

@@ -83,6 +83,7 @@ impl BackupScheduler {
             // No node is on duty for a target that was removed, or whose node is down.
             let attended = targets.into_iter().filter(|target| !self.is_node_gone(target));
             let attended = Vec::from_iter(attended.map(|target| target.name));
+            // The tokens are checked again whenever the leader or the attended targets change.
             let situation = self.meta.leader_term().map(|term| (term, attended));
             if let Some((_, attended)) = &situation
                 && situation != cleaned_for

@@ -63,10 +63,8 @@ impl BackupScheduler {
             last_run: None,
             is_clear_by_choice: settings.may_be_plain && settings.key.is_empty(),
         };
-        let is_keyed = !settings.key.is_empty();
         if schedule.folder.is_some() {
-            let earlier =
-                targets.iter().find(|it| !is_new && it.schedule.has_same_place(&schedule));
+            let earlier = targets.iter().find(|it| it.schedule.has_same_place(&schedule));
             self.choose_folder_key(&mut schedule, &settings, earlier, is_new, dry_run).await?;
         } else {
             schedule.access = self.check_bucket(settings, dry_run).await?;
@@ -75,8 +73,8 @@ impl BackupScheduler {
 
         // Command version 25 has one target, without a name, a key for a folder, or a choice against encryption.
         let is_only_target = targets.iter().all(|target| target.schedule.has_same_place(&schedule));
-        let has_new_fields = schedule.is_clear_by_choice || (schedule.folder.is_some() && is_keyed);
-        let is_unnamed = !has_named_targets && is_only_target && name.is_empty() && !has_new_fields;
+        let is_unnamed =
+            !has_named_targets && is_only_target && name.is_empty() && !schedule.needs_version_26();
         let name = if name.is_empty() { name_for(&schedule, &targets) } else { name };
         let set = if is_unnamed {
             TierCommand::BackupSchedule { schedule: Some(schedule) }

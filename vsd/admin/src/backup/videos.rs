@@ -98,8 +98,7 @@ pub(crate) async fn close(
 ) -> Result<v1::CloseVideoResponse, Failure> {
     let video = parse_id(&request.video, "video")?;
     let before = meta.read().await?;
-    let mut links = before.view().tokens()?;
-    links.retain(|link| link.is_open_link(wall_ms()));
+    let links = before.view().links_to_removed(video, wall_ms())?;
 
     // A library of the previous release cannot close anything, but most videos have nothing to close.
     if links.is_empty() && before.view().video(video)?.is_none() {
@@ -107,19 +106,15 @@ pub(crate) async fn close(
     }
 
     call.audit(video.to_string());
-    let after =
-        meta.change(&call.repeatable(), RestoreCommand::CloseVideo { video }, false).await?;
+    meta.change(&call.repeatable(), RestoreCommand::CloseVideo { video }, false).await?;
 
     let mut notices = BTreeSet::new();
     for link in links {
         if let Grant::PlaylistLink { playlist, .. } = link.grant
-            && before.view().playlist_has(playlist, video)?
-            && let Some(playlist) = after.view().playlist(playlist)?
+            && let Some(playlist) = before.view().playlist(playlist)?
         {
             notices.insert(format!("it has left the playlist {}, which has a link", playlist.name));
-        } else if !link.is_suspended
-            && after.view().token(link.hash)?.is_some_and(|it| it.is_suspended)
-        {
+        } else {
             let id = link.hash.short();
             notices.insert(format!("its link {id} is suspended: `vsctl share resume {id}`"));
         }

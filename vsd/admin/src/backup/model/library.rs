@@ -114,10 +114,12 @@ pub(super) enum Row {
 pub(super) struct Library {
     meta: TestMeta,
     uploads: u8,
-    /// The serial numbers of its creation, its recoveries and its edits.
+    /// The serial numbers of its creation, its recoveries, its restores and its edits.
     pub(super) history: BTreeSet<u64>,
     /// The edit that has added each row. A restored row has none.
     pub(super) additions: BTreeMap<Row, u64>,
+    /// The step that has restored each title.
+    pub(super) restored_titles: BTreeMap<(VideoId, u64), u64>,
     /// What it has trashed or purged, and nobody has taken out of the trash.
     pub(super) removed_videos: BTreeSet<VideoId>,
 }
@@ -131,6 +133,7 @@ impl Library {
             uploads: 0,
             history: [u64::MAX - number].into(),
             additions: BTreeMap::new(),
+            restored_titles: BTreeMap::new(),
             removed_videos: BTreeSet::new(),
         };
 
@@ -160,13 +163,9 @@ impl Library {
         library
     }
 
-    /// Whether the other has all of this one's history. A restore takes no serial number, but moves the log on.
+    /// Whether the other has all of this one's history.
     pub(super) fn is_ancestor_of(&self, other: &Self) -> bool {
-        let lineage_of =
-            |library: &Self| library.view().lineage().expect("readable").expect("it has stamps");
-        let own = lineage_of(self);
         self.history.is_subset(&other.history)
-            && own.fork_with(&lineage_of(other)) == Some(own.head())
     }
 
     pub(super) fn view(&self) -> View<'_> {
@@ -180,7 +179,6 @@ impl Library {
 
     /// An edit that the library refuses changes nothing.
     pub(super) fn edit(&mut self, serial: u64, edit: &Edit) {
-        println!("{edit:?}");
         self.history.insert(serial);
         let command: Command = match *edit {
             Edit::Upload(folder) => {

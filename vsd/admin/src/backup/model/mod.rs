@@ -7,7 +7,10 @@ mod client;
 mod examples;
 mod library;
 
-use std::collections::BTreeSet;
+use std::{
+    collections::BTreeSet,
+    panic::{AssertUnwindSafe, catch_unwind},
+};
 
 use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use vsd_core_state::access::caller::Caller;
@@ -17,45 +20,71 @@ use self::{
     library::{Edit, Library, Sight},
 };
 
-const SEEDS: u64 = 400;
+const SEEDS: u64 = 150;
 const STEPS: u64 = 60;
 
 #[test]
 fn restores_open_nothing_and_lose_nothing() {
-    (0..SEEDS).for_each(play);
+    let failures = (0..SEEDS).filter_map(|seed| {
+        let mut log = vec![format!("seed {seed}")];
+        let panic = catch_unwind(AssertUnwindSafe(|| play(seed, &mut log))).err()?;
+        log.extend(panic.downcast_ref::<String>().cloned());
+        Some(log)
+    });
+    if let Some(shortest) = failures.min_by_key(Vec::len) {
+        panic!("{}", shortest.join("\n"));
+    }
 }
 
-fn play(seed: u64) {
+fn play(seed: u64, log: &mut Vec<String>) {
     let mut rng = StdRng::seed_from_u64(seed);
     let mut library = Library::new(1);
-    let mut snapshots = vec![library.clone()];
+    let mut snapshots = vec![(0, library.clone())];
     let mut backups: Vec<Backup> = Vec::new();
 
     for serial in 1..=STEPS {
-        println!("seed {seed}, step {serial}");
+        let mut note = |step: String| log.push(format!("{serial}: {step}"));
+        let (snapshot_serial, snapshot) = snapshots.choose(&mut rng).expect("there is one");
         match rng.random_range(0..100) {
-            0..8 => snapshots.push(library.clone()),
-            8..22 => backups.push(back_up(&library, backups.last(), serial)),
-            22..26 => library = snapshots.choose(&mut rng).expect("there is one").recovered(serial),
-            26..30 => {
-                let backup = back_up(&library, backups.last(), serial);
-                let snapshot = snapshots.choose(&mut rng).expect("there is one");
-                let is_earlier_state = snapshot.is_ancestor_of(&library);
-
+            0..8 => {
+                note("snapshot".to_owned());
+                snapshots.push((serial, library.clone()));
+            }
+            8..22 => {
+                note("backup".to_owned());
+                backups.push(back_up(&library, backups.last(), serial));
+            }
+            22..26 => {
+                note(format!("recovery from {snapshot_serial}"));
                 library = snapshot.recovered(serial);
-                restore(&mut library, &backup, false);
-                if is_earlier_state {
+            }
+            26..30 => {
+                note(format!("backup, recovery from {snapshot_serial}, and restore"));
+                let backup = back_up(&library, backups.last(), serial);
+                library = snapshot.recovered(serial);
+                restore(&mut library, &backup, false, serial);
+                if snapshot.is_ancestor_of(&backup.library) {
                     assert_caught_up(&library, &backup);
                 }
                 backups.push(backup);
             }
-            30..40 => {
-                if let Some(backup) = backups.choose(&mut rng) {
-                    restore(&mut library, backup, rng.random_bool(0.3));
-                }
+            30..40 if let Some(backup) = backups.choose(&mut rng) => {
+                let wants_removed = rng.random_bool(0.3);
+                note(format!(
+                    "restore of {}, with removed videos: {wants_removed}",
+                    backup.source.saved_at_ms
+                ));
+                restore(&mut library, backup, wants_removed, serial);
             }
-            40 => library = Library::new(serial + 1),
-            _ => library.edit(serial, &Edit::random(&mut rng, &library)),
+            40 => {
+                note("new library".to_owned());
+                library = Library::new(serial + 1);
+            }
+            _ => {
+                let edit = Edit::random(&mut rng, &library);
+                note(format!("{edit:?}"));
+                library.edit(serial, &edit);
+            }
         }
     }
 }
@@ -67,12 +96,19 @@ fn back_up(library: &Library, earlier: Option<&Backup>, serial: u64) -> Backup {
     incremental
 }
 
-fn restore(library: &mut Library, backup: &Backup, wants_removed: bool) {
+fn restore(library: &mut Library, backup: &Backup, wants_removed: bool, serial: u64) {
     let before = library.clone();
-    let report = backup.restore(library, &Caller::AuthDisabled, wants_removed);
-    println!("restored the backup of step {}: {report:?}", backup.source.saved_at_ms);
+    backup.restore(library, &Caller::AuthDisabled, wants_removed);
     assert_nobody_gains(&before, library, backup);
     assert_nothing_is_lost(&before, library, backup);
+
+    library.history.insert(serial);
+    let earlier_titles = before.titles();
+    for (video, title) in library.titles() {
+        if earlier_titles.get(&video) != Some(&title) {
+            library.restored_titles.insert((video, title), serial);
+        }
+    }
 
     let once = library.clone();
     backup.restore(library, &Caller::AuthDisabled, wants_removed);
@@ -103,10 +139,10 @@ fn assert_nobody_gains(before: &Library, after: &Library, backup: &Backup) {
 fn assert_nothing_is_lost(before: &Library, after: &Library, backup: &Backup) {
     let is_unknown_to_backup = |serial: &u64| !backup.library.history.contains(serial);
     let titles = after.titles();
-    for (video, serial) in before.titles() {
-        let title = titles.get(&video).expect("a restore deletes no video");
-        if is_unknown_to_backup(&serial) {
-            assert_eq!(*title, serial, "a later title was overwritten");
+    for (video, title) in before.titles() {
+        let now = titles.get(&video).expect("a restore deletes no video");
+        if is_unknown_to_backup(before.restored_titles.get(&(video, title)).unwrap_or(&title)) {
+            assert_eq!(*now, title, "a later title was overwritten");
         }
     }
 

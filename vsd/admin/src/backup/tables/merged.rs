@@ -53,9 +53,11 @@ pub(super) trait MergedTable: Sync {
 
     const NAME: &str;
     const KIND: RowKind;
-    /// These three are as in [`v1::BackupTable`].
+    /// Whether it is restored after the videos.
     const FOLLOWS_VIDEOS: bool = false;
+    /// Whether only a library with accounts can have it.
     const NEEDS_ACCOUNTS: bool = true;
+    /// Whether a backup keeps a deleted row until it is pruned.
     const KEEPS_DELETED: bool = false;
     /// Whether a row restricts access, so that its deletion is what widens.
     const RESTRICTS: bool = false;
@@ -130,7 +132,7 @@ impl<T: MergedTable> Table for T {
         let mut rows = Vec::new();
         let mut bytes = 0;
         for (key, listed) in by_key::<T>(view, now_ms)? {
-            if Some(&key) <= after.as_ref() {
+            if after.as_ref().is_some_and(|after| key <= *after) {
                 continue;
             }
             let row = v1::SavedRow {

@@ -9,6 +9,7 @@ use vsd_core_state::meta::{
     table::{
         Grant, TokenRecord,
         stamps::{RowId, RowKind},
+        tokens::Suspension,
     },
 };
 
@@ -91,7 +92,7 @@ impl MergedTable for Links {
             created_ms: saved.created_at_ms,
             expires_ms: saved.expires_at_ms,
             frame_sites: FrameSite::parse_all(&saved.frame_sites)?,
-            is_suspended: true,
+            suspension: Some(Suspension::Restored),
             ..TokenRecord::new(hash, saved.grant, account, &saved.label)
         };
 

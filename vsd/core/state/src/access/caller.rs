@@ -85,7 +85,7 @@ pub fn check_token(
     })?;
 
     match token.ended_ms(now_ms) {
-        None if token.is_suspended => Err(refused("is suspended")
+        None if token.suspension.is_some() => Err(refused("is suspended")
             .because("it came back with a backup, and its owner has not resumed it")),
         None => Ok(token),
         Some(_) if token.revoked_ms.is_some() => Err(refused("was revoked")),

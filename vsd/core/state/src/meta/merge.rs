@@ -35,7 +35,7 @@ pub enum Verdict {
     KeepDisputed,
     /// The library has never had it.
     Add,
-    /// The library may have deleted it, so it comes back without giving anybody access.
+    /// The library has deleted it before, or may have, so it comes back without giving anybody access.
     AddClosed,
     /// Only the library has changed it, by deleting it.
     StayDeleted,
@@ -119,6 +119,10 @@ pub fn merge(baseline: &Baseline, kind: RowKind, local: RowState, saved: RowStat
             _ => Verdict::KeepDisputed,
         },
         (false, true) => match (here, there) {
+            // The links of a purged video are still there, and must not play it again.
+            (Unchanged, _) if kind == RowKind::Video && local != RowState::Missing => {
+                Verdict::AddClosed
+            }
             (Unchanged, _) => Verdict::Add,
             (Unknown, _) => Verdict::AddClosed,
             (Changed, Unchanged) => Verdict::StayDeleted,
@@ -198,7 +202,7 @@ impl Baseline {
             (RowState::Deleted { at }, Relation::Forked(_)) => {
                 Change::of(at > fork.min(saved_edit))
             }
-            (RowState::Deleted { at }, _) => Change::of(at > fork),
+            (RowState::Deleted { .. }, _) => Change::Changed,
 
             (RowState::Missing, _) if self.knows_deletions(kind) => Change::Unchanged,
             (RowState::Missing, Relation::Contained) => Change::Changed,

@@ -47,6 +47,12 @@ impl ApplyContext<'_, '_> {
         for target in self.view().backup_targets()? {
             if target.schedule.has_same_place(schedule) {
                 self.backup_target_remove(&target.name)?;
+            } else if target.schedule.place() == schedule.place() {
+                // What the library knows of a backup is kept by its place alone.
+                return reject(Reason::BackupPlaceTaken {
+                    name: target.name,
+                    place: schedule.place(),
+                });
             } else if target.name == name {
                 let place = target.schedule.place();
                 return reject(Reason::BackupNameTaken { name: target.name, place });

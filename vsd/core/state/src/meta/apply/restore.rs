@@ -22,7 +22,7 @@ use crate::meta::{
         notes::Notes,
         rejection::{Reason, Subject},
         response::Response,
-        tokens::{Grant, TokenRecord, Tokens},
+        tokens::{Grant, Suspension, TokenRecord, Tokens},
         videos::{self, FIRST_REVISION},
     },
 };
@@ -78,28 +78,11 @@ impl ApplyContext<'_, '_> {
     }
 
     fn close_video(&mut self, id: VideoId) -> Result<(), ApplyError> {
-        for link in self.view().tokens()? {
-            if !link.is_open_link(self.wall_ms) {
-                continue;
-            }
-
-            let plays_it = match link.grant {
-                Grant::Link { video, .. } => video == id,
-                // The link of any other channel plays no private video.
-                Grant::ChannelLink { channel, .. } => self
-                    .view()
-                    .channel(channel)?
-                    .is_some_and(|it| it.last_recording == Some(id) && it.access.viewers.is_some()),
-                Grant::PlaylistLink { playlist, .. } => {
-                    if self.view().playlist_has(playlist, id)? {
-                        self.playlist_remove(playlist, &[id])?;
-                    }
-                    false
-                }
-                _ => false,
-            };
-            if plays_it {
-                let suspended = TokenRecord { is_suspended: true, ..link };
+        for link in self.view().links_to_removed(id, self.wall_ms)? {
+            if let Grant::PlaylistLink { playlist, .. } = link.grant {
+                self.playlist_remove(playlist, &[id])?;
+            } else {
+                let suspended = TokenRecord { suspension: Some(Suspension::VideoRemoved), ..link };
                 self.txn.put::<Tokens>(&suspended.hash, &suspended);
             }
         }

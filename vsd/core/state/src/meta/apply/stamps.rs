@@ -20,6 +20,7 @@ use crate::meta::{
         channels::{ChannelRecord, Channels},
         chats::Chats,
         counters::{self, Counter},
+        daily_views::ViewDays,
         folders::Folders,
         groups::Groups,
         journal::{About, JournalEntry},
@@ -213,7 +214,7 @@ impl StampWriter<'_, '_> {
     }
 }
 
-/// Each method compares one record.
+/// Finds the rows that one command has changed. It has a method for each table that it compares.
 struct Comparison<'a> {
     before: View<'a>,
     after: View<'a>,
@@ -234,6 +235,7 @@ impl<'a> Comparison<'a> {
                 [Videos::TAG, ..] => found.video(id_of::<Videos>(key)?)?,
                 [Assets::TAG, ..] => found.asset(id_of::<Assets>(key)?)?,
                 [Chats::TAG, ..] => found.touch(id_of::<Chats>(key)?)?,
+                [ViewDays::TAG, ..] => found.touch(id_of::<ViewDays>(key)?.0)?,
                 [Streams::TAG, ..] => found.stream(id_of::<Streams>(key)?)?,
                 [Progresses::TAG, ..] => found.progress(id_of::<Progresses>(key)?)?,
                 [Accounts::TAG, ..] => found.account(id_of::<Accounts>(key)?)?,
@@ -365,7 +367,7 @@ impl<'a> Comparison<'a> {
         let new = self.after.token(hash)?.filter(is_valid);
         if let Some(token) = old.as_ref().or(new.as_ref()) {
             let row = RowId::token(token);
-            self.compare(row, old.map(|it| it.is_suspended), new.map(|it| it.is_suspended));
+            self.compare(row, old.map(|it| it.suspension), new.map(|it| it.suspension));
         }
         Ok(())
     }

@@ -169,7 +169,7 @@ impl ApplyContext<'_, '_> {
         check_count(Subject::Tokens, hashes.len(), TOKENS_MAX)?;
         for hash in hashes {
             if let Some(link) = self.view().token(*hash)? {
-                self.txn.put::<Tokens>(hash, &TokenRecord { is_suspended: false, ..link });
+                self.txn.put::<Tokens>(hash, &TokenRecord { suspension: None, ..link });
             }
         }
         Ok(())

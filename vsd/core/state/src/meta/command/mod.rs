@@ -532,15 +532,18 @@ impl Command {
         match self {
             Self::Access(command) => matches!(**command, AccessCommand::LinksResume { .. }),
             Self::Restore(command) => match &**command {
-                RestoreCommand::Link(link) => link.is_suspended,
+                RestoreCommand::Link(link) => link.suspension.is_some(),
                 other => matches!(other, RestoreCommand::CloseVideo { .. }),
             },
-            Self::Tier(command) => matches!(
-                **command,
+            Self::Tier(command) => match &**command {
+                TierCommand::BackupSchedule { schedule: Some(schedule) } => {
+                    schedule.needs_version_26()
+                }
                 TierCommand::BackupTargetSet { .. }
-                    | TierCommand::BackupTargetRemove { .. }
-                    | TierCommand::BackupTargetEnded { .. }
-            ),
+                | TierCommand::BackupTargetRemove { .. }
+                | TierCommand::BackupTargetEnded { .. } => true,
+                _ => false,
+            },
             Self::BackupNote(backup) => backup.coverage.is_some() || backup.encryption.is_some(),
             _ => false,
         }

@@ -109,6 +109,16 @@ fn a_backup_without_stamps_proves_a_deletion_only_if_it_has_the_recovered_state(
 }
 
 #[test]
+fn a_backup_without_stamps_overrules_no_tombstone() {
+    let relation = Relation::Ahead { recovered: Position::new(1, 0), has_recovered_state: true };
+    let purged = RowState::Deleted { at: Position(5) };
+    assert_eq!(
+        merge(&baseline(relation), RowKind::Video, purged, SHARED),
+        Verdict::DeletedDisputed
+    );
+}
+
+#[test]
 fn another_library_deletes_nothing_and_brings_back_nothing_that_was_deleted_here() {
     let baseline = baseline(Relation::Unrelated { was_restored: true });
     let verdict = |local, saved| merge(&baseline, RowKind::Account, local, saved);

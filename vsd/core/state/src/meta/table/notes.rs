@@ -122,7 +122,8 @@ impl Coverage {
     /// Whether the backup has the present file of a video.
     #[must_use]
     pub fn includes(&self, video: &VideoRecord, stamp: &Stamp) -> bool {
-        let was_trashed = video.trashed.is_some() && stamp.trashed <= Some(self.position);
+        let was_trashed =
+            video.trashed.is_some() && stamp.trashed.is_none_or(|trashed| trashed <= self.position);
         stamp.added <= self.position
             && !self.missing.contains(&video.id)
             && (!was_trashed || self.trashed.contains(&video.id))

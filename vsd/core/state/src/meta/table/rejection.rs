@@ -141,6 +141,8 @@ reasons! {
         "invalid backup name: expected up to {limit} lowercase letters, digits, `.`, `_` and `-`, with a letter or digit first";
     BackupNameTaken { name: String, place: String } = Conflict,
         "the name `{name}` belongs to the backup in {place}";
+    BackupPlaceTaken { name: String, place: String } = Conflict,
+        "the backup `{name}` is in {place} on another node or server; use another path, or turn that one off";
     TrackTier { track: String } = Invalid, "track {track} is not in the tier of its version";
 
     // events

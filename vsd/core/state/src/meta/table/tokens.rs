@@ -125,8 +125,18 @@ pub struct TokenRecord {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wrong_pins_until_ms: Option<u64>,
     /// For a link: it plays nothing until somebody resumes it. A restore sets this, from command version 26 on.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_suspended: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub suspension: Option<Suspension>,
+}
+
+/// Why a restore has suspended a link.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Suspension {
+    /// The link came from a backup, and may have been revoked after that.
+    Restored,
+    /// Its video had been removed. Such a link is resumed only by its id.
+    VideoRemoved,
 }
 
 impl TokenRecord {
@@ -145,7 +155,7 @@ impl TokenRecord {
             frame_sites: Vec::new(),
             hides_private: false,
             wrong_pins_until_ms: None,
-            is_suspended: false,
+            suspension: None,
         }
     }
 
@@ -171,6 +181,24 @@ impl TableDef for Tokens {
 }
 
 impl View<'_> {
+    /// Lists the links that would play a removed video if it came back as a private one.
+    pub fn links_to_removed(&self, id: VideoId, now_ms: u64) -> Read<Vec<TokenRecord>> {
+        let mut links = Vec::new();
+        for link in self.tokens()?.into_iter().filter(|link| link.is_open_link(now_ms)) {
+            let plays_it = match link.grant {
+                Grant::Link { video, .. } => video == id,
+                // The link of any other channel plays no private video.
+                Grant::ChannelLink { channel, .. } => self
+                    .channel(channel)?
+                    .is_some_and(|it| it.last_recording == Some(id) && it.access.viewers.is_some()),
+                Grant::PlaylistLink { playlist, .. } => self.playlist_has(playlist, id)?,
+                _ => false,
+            };
+            links.extend(plays_it.then_some(link));
+        }
+        Ok(links)
+    }
+
     /// The token whose secret has this SHA-256, even if it has ended.
     pub fn token(&self, hash: Hash) -> Read<Option<TokenRecord>> {
         load::<Tokens>(self.tables, &hash)

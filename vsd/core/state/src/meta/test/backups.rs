@@ -16,6 +16,7 @@ use crate::{
             notes::{BackupEncryption, Coverage, KnownBackup},
             stamps::{Lineages, Position, RowId, RowKind, Stamp, end_of},
             tiers::BucketAccess,
+            tokens::Suspension,
         },
     },
     testing::{TestMeta, code, content_hash, invariant, video_id},
@@ -40,7 +41,8 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         TierCommand::BackupTargetEnded { name: "usb".to_owned(), failure: Some("full".to_owned()) }
             .into(),
         TierCommand::BackupTargetRemove { name: "usb".to_owned() }.into(),
-        RestoreCommand::Link(TokenRecord { is_suspended: true, ..link() }).into(),
+        RestoreCommand::Link(TokenRecord { suspension: Some(Suspension::Restored), ..link() })
+            .into(),
         RestoreCommand::CloseVideo { video: video_id(1) }.into(),
         AccessCommand::LinksResume { hashes: vec![LINK] }.into(),
     ];
@@ -159,7 +161,8 @@ fn a_video_leaves_the_trash_private_and_with_its_link_suspended() {
 
     let video = meta.view().video(video_id(1)).expect("readable").expect("it exists");
     assert_eq!((video.trashed, video.access.viewers), (None, Some(Principals::new())));
-    assert!(meta.view().token(LINK).expect("readable").expect("it exists").is_suspended);
+    let link = meta.view().token(LINK).expect("readable").expect("it exists");
+    assert_eq!(link.suspension, Some(Suspension::VideoRemoved));
 }
 
 #[test]
@@ -212,6 +215,18 @@ fn another_place_adds_a_target_and_the_same_place_updates_it() {
 
     assert_eq!(set_target(&mut meta, "pocket", "/mnt/USB"), None);
     assert_eq!(target_names(&meta), ["nas", "pocket"]);
+}
+
+#[test]
+fn two_nodes_cannot_back_up_to_the_same_path() {
+    let mut meta = TestMeta::of(2);
+    assert_eq!(set_target(&mut meta, "usb", "/mnt/usb"), None);
+
+    let folder = Some(NodeFolder { node: NodeId(2), path: "/mnt/usb".to_owned() });
+    let schedule = BackupSchedule { folder, ..schedule("") };
+    let refused =
+        meta.run(TierCommand::BackupTargetSet { name: "other".to_owned(), schedule }.into());
+    assert_eq!(code(&refused), Some(ErrorCode::Conflict));
 }
 
 #[test]
