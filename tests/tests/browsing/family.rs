@@ -1,7 +1,5 @@
 //! A week in a family whose folder `Films` is for the adults, and whose child is limited to `Kids`.
 
-use std::fs;
-
 use serde_json::{Value, json};
 use vs_tests::{
     Output, Tools,
@@ -213,20 +211,4 @@ fn limits_and_groups_come_back_from_a_backup_and_a_limit_that_was_dropped_comes_
     assert_eq!(titles(restored.admin(), &["--as", "Jörg"]), ["Songs"]);
     assert_eq!(titles(restored.admin(), &["--as", "ben"]).len(), 3);
     assert_eq!(restored.admin().items(&["group", "ls"])[0]["members"], json!(["ben"]));
-
-    // This is what an earlier `vsctl` keeps of the file.
-    let path = backup.join("v-stack/access.json");
-    let mut file: Value =
-        serde_json::from_slice(&fs::read(&path).expect("it is there")).expect("it is JSON");
-    file["access"].as_object_mut().expect("it is an object").remove("groups");
-    for account in file["access"]["accounts"].as_array_mut().expect("they are a list") {
-        account.as_object_mut().expect("it is an object").remove("only");
-    }
-    file["sha256"] = vs_tests::sha256_of(file["access"].to_string().as_bytes()).into();
-    fs::write(&path, file.to_string()).expect("it is written");
-
-    let closed = Library::start(&[]);
-    must(closed.admin(), &format!("backup restore {}", backup.display()));
-    assert_eq!(titles(closed.admin(), &["--as", "jorg"]), [""; 0]);
-    assert_eq!(titles(closed.admin(), &["--as", "ben"]), ["Songs"]);
 }

@@ -90,6 +90,7 @@ fn clips_are_shared_by_one_link_and_all_comes_back_from_a_backup() {
     let new = Library::start(&[]);
     let ben = new.add_user("ben", "viewer");
     vsctl(new.admin(), &format!("backup restore {backup}")).ok().says(&["restored 2 playlists"]);
+    must(new.admin(), "share resume --all");
 
     assert_eq!([&a, &b, &c].map(|id| plays(&new, id)), [200, 200, 404]);
     assert_eq!(vsctl(&ben, "video skip").ok().out(), "intro\n");

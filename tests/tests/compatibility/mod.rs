@@ -1,5 +1,6 @@
 //! The data of earlier builds opens with this one, and the previous release can be upgraded to it.
 
+mod backups;
 mod buckets;
 mod drafts;
 mod journal;

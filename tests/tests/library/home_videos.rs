@@ -123,7 +123,7 @@ fn a_crashed_recording_comes_back_from_a_backup() {
     for _ in 0..2 {
         must(tools, "upload -r videos --keep-unplayable");
     }
-    for line in ["backup create saved", "purge Crash --yes", "backup restore saved"] {
+    for line in ["backup create saved", "purge Crash --yes", "backup restore saved --removed"] {
         must(tools, line);
     }
 

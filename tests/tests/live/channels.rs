@@ -93,6 +93,7 @@ fn assert_restored(backup: &str, key: &str, link: &Issued) {
     let library = Library::start(&[]);
     let admin = library.admin();
     vsctl(admin, &format!("backup restore {backup} --yes")).ok().says(&["restored 1 channel"]);
+    must(admin, "share resume --all");
 
     let embedded = library.ask("GET", &format!("{}/embed", link.path()), &[], "");
     assert!(embedded.text().contains("Watch the last recording"));

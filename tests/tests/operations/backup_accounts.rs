@@ -58,21 +58,21 @@ fn an_admin_gets_accounts_owners_links_views_and_dates_back_and_nothing_that_was
     must(&ana, &format!("share revoke {}", revoked.id));
 
     backup(old.admin(), "create", &folder, &[]).ok().says(&["3 accounts and 1 link"]);
-    let file = folder.join("v-stack/access.json");
+    let file = folder.join("v-stack/tables/account.json");
     let saved = fs::read_to_string(&file).expect("the file is readable");
-    assert!(
-        saved.contains("$argon2id$")
-            && !saved.contains(PASSWORD)
-            && !saved.contains(&open.path()[3..])
-    );
+    assert!(saved.contains("$argon2id$") && !saved.contains(PASSWORD));
+    old.admin().shell(&format!("grep -rqF -e {} {}", &open.path()[3..], folder.display())).exits(1);
     assert_eq!(fs::metadata(&file).expect("it exists").permissions().mode() & 0o777, 0o600);
 
     let new = Library::start(&[]);
     backup(new.admin(), "restore", &folder, &[]).ok().says(&[
-        "restored 2 accounts and 1 link",
-        "revoke it again",
+        "restored 2 accounts",
+        "restored 1 link",
+        "vsctl share resume --all",
         "2 restored",
     ]);
+    assert_eq!(status(&new, &open), 401);
+    must(new.admin(), "share resume --all");
     assert_eq!(details(new.admin()), details(old.admin()));
     log_in_as(&new.admin().other_user("ana"), "ana", PASSWORD).ok();
     assert_eq!([status(&new, &open), status(&new, &revoked)], [200, 401]);
@@ -85,9 +85,7 @@ fn an_admin_gets_accounts_owners_links_views_and_dates_back_and_nothing_that_was
         must(admin, "user rm ben --yes");
         let before = details(admin);
 
-        backup(admin, "restore", &folder, &[])
-            .ok()
-            .says(&["removed or lost accounts: ben", "2 present"]);
+        backup(admin, "restore", &folder, &[]).ok().says(&["skipped the account ben", "2 present"]);
         assert_eq!(details(admin), before);
     }
 
@@ -96,8 +94,7 @@ fn an_admin_gets_accounts_owners_links_views_and_dates_back_and_nothing_that_was
     must(old.admin(), &format!("purge --yes {diary}"));
     backup(old.admin(), "restore", &folder, &["--account", "ben"])
         .ok()
-        .says(&["restored 1 account"]);
-    assert_eq!(old.admin().show(&diary)["viewers"], json!(["ben"]));
+        .says(&["restored 1 account", "--removed"]);
     must(old.admin(), "user rm ben --yes");
     backup(old.admin(), "create", &folder, &["--prune", "--yes"])
         .ok()
@@ -107,7 +104,7 @@ fn an_admin_gets_accounts_owners_links_views_and_dates_back_and_nothing_that_was
     fs::write(&file, saved.replace("uploader", "admin")).expect("the file is written");
     backup(old.admin(), "verify", &folder, &[])
         .fails(8, "VS-E0801")
-        .says(&["access.json is damaged"]);
+        .says(&["account.json is damaged"]);
 }
 
 #[test]
@@ -120,7 +117,7 @@ fn the_backup_of_an_operator_says_that_it_has_no_accounts_and_owners_come_back_w
 
     backup(&operator, "create", &folder, &[]).ok().says(&["accounts and links are not saved"]);
     backup(&operator, "verify", &folder, &[]).ok().says(&["has no accounts or links"]);
-    assert!(!folder.join("v-stack/access.json").exists());
+    assert!(!folder.join("v-stack/tables/account.json").exists());
 
     let new = Library::start(&[]);
     let admin = new.admin();

@@ -107,18 +107,13 @@ fn what_was_hidden_after_the_snapshot_is_hidden_again() {
     must(new_admin, "playlist add Kept Since");
     must(new_admin, "user set una --only Family");
     must(new_admin, "group set cousins --add una");
-    poll_slowly("the audit log", || {
-        vsctl(new_admin, "audit ls -o json").out().contains("+una").then_some(())
-    });
 
     let restored = vsctl(new_admin, "backup restore ../b").ok();
     restored.says(&[
         "Since was edited since",
         "tiny-2 had been removed",
-        "viewers of 1 folder",
+        "restored 1 folder rule",
         "playlist Kept has 2 videos not in the backup",
-        "una is still in group:cousins",
-        "una keeps folder limits that differ",
         "closed again: the account zed",
         &format!("closed again: the link {}", link.id),
     ]);

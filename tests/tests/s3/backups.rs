@@ -67,7 +67,9 @@ fn a_new_library_is_restored_from_the_nightly_backup_and_its_key_alone() {
     vsctl(admin, "doctor -o wide").ok().says(&["the last backup to s3://films/backup finished"]);
     assert!(!s3.reveals("backup/", &video.path));
     assert!(!s3.keys("").concat().contains(&vs_tests::sha256(&video.path)));
-    assert!(!String::from_utf8_lossy(&s3.get("backup/v-stack/access.json")).contains("argon2"));
+    assert!(
+        !String::from_utf8_lossy(&s3.get("backup/v-stack/tables/account.json")).contains("argon2")
+    );
 
     let new = Library::start(&[]);
     let key = format!("--key-file {}/backup.key", admin.home().display());

@@ -22,7 +22,7 @@ const SAMPLE_BYTES: usize = 32;
 const SUBTITLE: &str = "Nobody must read this line";
 
 /// A folder with a key file, and the setting for that file.
-fn with_key() -> (TempDir, PathBuf, String) {
+pub(crate) fn with_key() -> (TempDir, PathBuf, String) {
     let folder = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
     let key = folder.path().join("storage-key");
     let setting = new_key(&key);

@@ -5,6 +5,6 @@ mod aliases;
 mod applications;
 mod browsers;
 mod devices;
-mod encryption;
+pub(crate) mod encryption;
 mod links;
 mod tls;

@@ -88,7 +88,7 @@ fn a_backup_keeps_the_details_of_a_video_without_its_original() {
 
     must(tools, "backup create b");
     must(tools, "purge --yes Bare");
-    must(tools, "backup restore b");
+    must(tools, "backup restore b Bare");
 
     let after = tools.show("Bare");
     assert_eq!(after["chapters"][0]["title"], "Sea");

@@ -8,7 +8,7 @@ use crate::{
 };
 
 pub(crate) struct LoneNode {
-    tools: Tools,
+    pub(crate) tools: Tools,
     pub(crate) server: Server,
 }
 

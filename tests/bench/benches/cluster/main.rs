@@ -4,7 +4,7 @@
 //! alternate under the same load: each client has its own connection and one call in flight. The
 //! result is the median ratio over the rounds. `--quick` is a smoke test of a minute or two.
 //! `--json FILE` saves the results. Name parts (`calls`, `parts`, `death`, `library`, `journal`,
-//! `mirror`, `people`, `timeline`, `apps`, `console`, `events`, `search`) to run only those. The last two install
+//! `mirror`, `backups`, `people`, `timeline`, `apps`, `console`, `events`, `search`) to run only those. The last two install
 //! RabbitMQ and OpenSearch.
 //!
 //! # Compared operations
@@ -31,6 +31,7 @@
 mod common;
 
 mod apps;
+mod backups;
 mod browsing;
 mod calls;
 mod console;
@@ -100,9 +101,9 @@ struct BenchContext<'a> {
     effort: Effort,
 }
 
-const PARTS: [&str; 12] = [
-    "calls", "parts", "death", "library", "journal", "mirror", "people", "timeline", "apps",
-    "console", "events", "search",
+const PARTS: [&str; 13] = [
+    "calls", "parts", "death", "library", "journal", "mirror", "backups", "people", "timeline",
+    "apps", "console", "events", "search",
 ];
 
 fn main() -> ExitCode {
@@ -142,6 +143,9 @@ fn measure(options: &Options) -> BenchResult<()> {
     }
     if options.wants("mirror") {
         mirror::measure(&mut lab)?;
+    }
+    if options.wants("backups") {
+        backups::measure(&mut lab)?;
     }
     if options.wants("people") {
         people::measure(&mut lab)?;

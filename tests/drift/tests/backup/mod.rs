@@ -98,7 +98,7 @@ const NOT_SAVED: &[&[&str]] = &[
     // A restore reads the saved stamps to judge rows, and the library stamps what it changes.
     &["Lineages", "Stamps", "Tombstones"],
     // A restored link is always suspended.
-    &["Tokens.is_suspended"],
+    &["Tokens.suspension"],
     // These hold secrets.
     &[
         "BackupTargets",

@@ -170,9 +170,11 @@ impl MergedTable for Playlists {
             ));
         }
         let extra = videos.len() - shared(&videos, &saved_videos).len();
-        if has_link && extra > 0 {
+        let is_disputed = details == Details::Local && !own.is_personal();
+        if extra > 0 && (has_link || is_disputed) {
+            let effect = if has_link { ", visible to anyone with a link" } else { "" };
             planner.warn(format!(
-                "{what} has {} not in the backup, visible to anyone with a link; check for any that you had \
+                "{what} has {} not in the backup{effect}; check for any that you had \
                  removed: `vsctl playlist show {}`",
                 counted(extra, "video"),
                 own.id
@@ -180,8 +182,7 @@ impl MergedTable for Playlists {
         }
 
         if playlist != *own || videos != own_videos {
-            let is_only_narrowed = details == Details::Local && !own.is_personal();
-            let (what, effect) = if is_only_narrowed {
+            let (what, effect) = if is_disputed {
                 (format!("{what} to viewers who are not in the backup"), Effect::Closes)
             } else {
                 (what, Effect::Restores)

@@ -1,0 +1,55 @@
+//! A restore reopens nothing that the library has removed.
+
+use serde_json::json;
+use vs_tests::{
+    Cluster,
+    line::{must, vsctl},
+    secured::{Issued, Library, secure},
+};
+
+use super::support::store;
+
+#[test]
+fn a_purged_or_trashed_video_comes_back_only_on_request_and_then_private() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    must(admin, "user add ben");
+    let [purged, trashed] = [1, 2].map(|number| store(admin, number).id);
+    let links = [&purged, &trashed].map(|id| Issued::by(admin, &["share", id]));
+    let plays = |link: &Issued| {
+        library.ask("GET", &format!("{}/stream", link.path()), &[], "").status == 200
+    };
+    must(admin, "backup create b");
+
+    must(admin, &format!("video viewers {purged} --nobody"));
+    must(admin, &format!("purge {purged} --yes"));
+    must(admin, &format!("rm {trashed}"));
+    vsctl(admin, "backup restore b").ok().says(&["--removed"]);
+    assert!(admin.ls(&[]).is_empty());
+
+    vsctl(admin, "backup restore b --removed").ok().says(&["2 restored", "comes back private"]);
+    assert_eq!(admin.ls(&[]).len(), 2);
+    assert!(admin.ls(&["--as", "ben"]).is_empty());
+    must(admin, "share resume --all");
+    assert!(!links.iter().any(plays));
+
+    must(admin, &format!("share resume {}", links[0].id));
+    assert_eq!(links.each_ref().map(plays), [true, false]);
+}
+
+#[test]
+fn the_private_mark_holds_once_accounts_are_turned_on() {
+    let cluster = Cluster::start(1, &[]);
+    let tools = cluster.tools(0);
+    let [purged, kept] = [1, 2].map(|number| store(tools, number).id);
+    must(tools, "backup create b");
+    must(tools, &format!("purge {purged} --yes"));
+    must(tools, &format!("backup restore b {purged}"));
+
+    secure(&cluster);
+    must(tools, "user add ben");
+    assert_eq!(
+        Vec::from_iter(tools.ls(&["--as", "ben"]).iter().map(|video| video["id"].clone())),
+        [json!(kept)]
+    );
+}
