@@ -27,6 +27,10 @@ fn a_new_backup_needs_a_choice_and_an_encrypted_folder_reveals_nothing() {
     for verb in ["create", "verify", "restore"] {
         vsctl(tools, &format!("backup {verb} b")).fails(3, "VS-E0301").says(&["--key-file"]);
     }
+    let schedule = format!("backup schedule {}/b --key-file other.key", tools.home().display());
+    must(tools, "backup create other --key-file other.key");
+    vsctl(tools, &schedule).fails(3, "VS-E0301").says(&["is encrypted with key"]);
+
     let new = Node::start(&[]);
     must(&tools.at(new.addr()), "backup restore b --key-file backup.key");
     video.assert_downloads(new.tools(), &[]);

@@ -38,6 +38,27 @@ fn a_purged_or_trashed_video_comes_back_only_on_request_and_then_private() {
 }
 
 #[test]
+fn a_library_without_accounts_shows_no_private_video_and_overwrites_no_account() {
+    let old = Library::start(&[]);
+    let new = Cluster::start(1, &[]);
+    let tools = new.tools(0);
+    let video = store(tools, 1).id;
+    let backup = old.admin().home().join("b").display().to_string();
+
+    // The video has no owner, as one that is older than the accounts.
+    must(tools, &format!("backup create {backup}"));
+    must(old.admin(), &format!("backup restore {backup}"));
+    must(old.admin(), &format!("video viewers {video} --nobody"));
+    must(old.admin(), &format!("backup create {backup}"));
+
+    vsctl(tools, &format!("backup create {backup}")).fails(6, "VS-E0601").says(&["never restored"]);
+    must(tools, &format!("purge {video} --yes"));
+    vsctl(tools, &format!("backup restore {backup} {video}"))
+        .exits_nonzero()
+        .says(&["it is private"]);
+}
+
+#[test]
 fn the_private_mark_holds_once_accounts_are_turned_on() {
     let cluster = Cluster::start(1, &[]);
     let tools = cluster.tools(0);

@@ -49,6 +49,7 @@ fn a_second_schedule_adds_a_target_that_commands_find_by_its_name() {
     assert_eq!(tools.items(&["backup", "ls", "usb", "--videos"]).len(), 1);
     assert_eq!(tools.show(&later.id)["backups"], json!(["nas"]));
 
+    vsctl(tools, "backup create naz --dry-run").ok().says(&["taken for a folder", "nas, usb"]);
     tools.shell("mkdir nas").ok();
     vsctl(tools, "backup create nas").exits(2).says(&["both the name of a backup and a folder"]);
     assert_eq!(tools.shell("ls nas").ok().out(), "");
@@ -96,7 +97,7 @@ fn a_video_is_backed_up_from_the_next_run_until_a_check_fails() {
 
     assert_eq!(not_backed_up(), [second.id.as_str()]);
     vsctl(tools, "status").ok().says(&["1 video not in it"]);
-    vsctl(tools, &format!("purge {} --dry-run", second.id)).ok().says(&["it is in no backup"]);
+    vsctl(tools, &format!("purge {} --dry-run", second.id)).ok().says(&["no backup is known"]);
     vsctl(tools, &format!("where {}", first.id))
         .ok()
         .says(&[&format!("backups: {}/b", tools.home().display())]);

@@ -222,7 +222,7 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
         let size = human::bytes(&app.style, planned.logical_bytes);
         let named = format!("{} ({}, {size})", sanitize(&planned.title), short_id(&planned.id));
         let backups = match (planned.is_backed_up, planned.backups.is_empty()) {
-            (false, _) => "it is in no backup".to_owned(),
+            (false, _) => "no backup is known to have it".to_owned(),
             (true, true) => "it stays in a backup until that is pruned".to_owned(),
             (true, false) => format!("it stays in {} until pruned", planned.backups_in_words()),
         };

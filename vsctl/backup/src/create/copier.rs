@@ -233,7 +233,9 @@ impl<'a> Copier<'a> {
             let older_files = if self.copied.contains(&id) { &[] } else { record.files.as_slice() };
             for file in older_files {
                 if !self.is_readable(file).await? && damaged.insert(id) {
-                    warn("one of its files is damaged and cannot be replaced from the library");
+                    warn(
+                        "one of its files is damaged and cannot be replaced from the library; if the video was removed, `--prune` deletes it",
+                    );
                 }
             }
         }

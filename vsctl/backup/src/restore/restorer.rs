@@ -20,6 +20,7 @@ use super::{
 use crate::{
     format::{
         contents::{Backup, Record},
+        last_run::AccessOutcome,
         runs::Run,
     },
     report::{Outcome, Status},
@@ -157,10 +158,9 @@ impl<'a> Restorer<'a> {
 
     /// Refuses a video that only some accounts saw, since a library without accounts shows it to everybody.
     fn check_can_hide(&self, record: &Record) -> Result<(), Failure> {
-        let viewers = record.viewers.as_deref();
-        let needs_accounts =
-            viewers.is_some_and(|names| !names.is_empty() || !record.owner.is_empty());
-        if self.has_accounts || !needs_accounts {
+        // The mark of a library that had no accounts either has never hidden anything.
+        let had_no_accounts = self.backup.access_outcome() == Some(AccessOutcome::NotNeeded);
+        if self.has_accounts || had_no_accounts || record.viewers.is_none() {
             return Ok(());
         }
         Err(Failure::new(ErrorCode::Conflict, "it is private, and this library has no accounts")

@@ -195,6 +195,13 @@ impl<'a> TableRestore<'a> {
 
     /// Whether the library could still restore accounts, links or rules that the next run would overwrite.
     pub(crate) async fn has_unrestored(&self) -> Result<bool, Failure> {
+        if self.is_admin && !self.has_accounts {
+            return Ok(self
+                .tables
+                .accounts()
+                .is_some_and(|it| it.table.present_rows().next().is_some()));
+        }
+
         for (kind, stored) in
             self.tables_of(Phase::BeforeVideos).filter(|(kind, _)| kind.needs_accounts)
         {

@@ -304,7 +304,9 @@ pub(super) async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> 
         app.report_change(&format!("resume {what}"), &format!("resumed {what}"));
     }
     if links.is_empty() {
-        app.ui.message("nothing to resume; `vsctl share ls` shows which links are suspended");
+        app.ui.message(
+            "nothing to resume; the link of a removed video needs its id from `vsctl share ls`",
+        );
     }
     if !app.style.is_plain() {
         let rows = Vec::from_iter(links.iter().map(|link| TokenRow::new(link, None)));

@@ -3,7 +3,10 @@
 use std::{path::Path, time::Duration};
 
 use vs_client::{rpc, s3::credentials::Credentials};
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::sanitize,
+};
 use vs_wire::v1;
 use vsctl_backup::medium::{folder::place_of, place::BackupPlace};
 use vsctl_base::key_file::KeyFile;
@@ -60,6 +63,14 @@ async fn find(word: &Path, app: &App) -> Result<Option<v1::BackupSchedule>, Fail
             .items
     };
 
+    let names = Vec::from_iter(targets.iter().map(|target| target.name.as_str()));
+    if !is_folder && !names.is_empty() && !names.contains(&name) {
+        let names = names.join(", ");
+        app.ui.message(&sanitize(&format!(
+            "! `{name}` is taken for a folder; the names of your backups are {names}"
+        )));
+    }
+
     let target = targets.into_iter().find(|target| target.name == name);
     match &target {
         Some(v1::BackupSchedule { bucket: Some(bucket), .. }) if place_of(word) == bucket.place => {
@@ -86,7 +97,7 @@ async fn require_key(
         place.key_file = Some(path.into());
     }
 
-    let what = format!("the backup {name} is encrypted with key {key_id}");
+    let what = format!("the backup {name} is scheduled with key {key_id}");
     let Some(path) = &place.key_file else {
         return Err(
             Failure::new(ErrorCode::Config, what).hint("specify the key with `--key-file FILE`")
@@ -95,7 +106,7 @@ async fn require_key(
     let given = KeyFile::read(path)?.key().id().to_string();
     if given != key_id {
         return Err(Failure::new(ErrorCode::Config, format!("{what}, not with {given}"))
-            .hint("use the key file that the backup was created with"));
+            .hint("use the key file that was given to `vsctl backup schedule`"));
     }
     Ok(())
 }

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use vs_client::s3::backup_marker::{BACKUP_MARKER_KEY, BackupMarker};
 use vs_core::{
     cipher::StorageKey,
     error::{ErrorCode, Failure},
@@ -190,6 +191,7 @@ impl BackupScheduler {
                         hint,
                     );
                 }
+                self.check_key_of_own_folder(schedule, &id).await?;
                 if !dry_run {
                     schedule.access.key = Some(seal_key(&self.meta, key).await?);
                 }
@@ -211,6 +213,22 @@ impl BackupScheduler {
             }
             (None, _) => Ok(()),
         }
+    }
+
+    /// Refuses a key that the backup in a folder of this node does not have. On another node, the first run finds that out.
+    async fn check_key_of_own_folder(
+        &self,
+        schedule: &BackupSchedule,
+        key_id: &str,
+    ) -> Result<(), Failure> {
+        let Some(folder) = schedule.folder.as_ref().filter(|it| it.node == self.meta.node()) else {
+            return Ok(());
+        };
+        let Ok(marker) = tokio::fs::read(Path::new(&folder.path).join(BACKUP_MARKER_KEY)).await
+        else {
+            return Ok(());
+        };
+        BackupMarker::parse(&marker, &folder.path)?.check_key(Some(key_id))
     }
 
     fn encrypts_at_rest(&self, view: &View<'_>) -> Result<bool, Failure> {

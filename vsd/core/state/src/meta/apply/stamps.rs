@@ -45,7 +45,8 @@ enum RowChange {
     Touched,
     Edited,
     Trashed,
-    /// The row is new, or the video has left the trash or got another file.
+    Untrashed,
+    /// The row is new, or the video has got another file.
     Added {
         is_trashed: bool,
     },
@@ -134,8 +135,15 @@ impl StampWriter<'_, '_> {
             RowChange::Touched => Stamp { changed: now, ..old },
             RowChange::Edited => edited,
             RowChange::Trashed => Stamp { trashed: Some(now), ..edited },
+            RowChange::Untrashed => Stamp {
+                added: now,
+                trashed: None,
+                earlier_stay: Some((old.added, old.trashed.unwrap_or_default())),
+                ..edited
+            },
             RowChange::Added { is_trashed } => Stamp {
                 added: now,
+                earlier_stay: None,
                 trashed: is_trashed.then_some(now),
                 was_deleted: self.remove_tombstone(row)? || old.was_deleted,
                 ..edited
@@ -418,9 +426,11 @@ impl<'a> Comparison<'a> {
 
 fn change_of_video(old: VideoRecord, mut new: VideoRecord) -> RowChange {
     let is_trashed = new.trashed.is_some();
-    let has_left_trash = old.trashed.is_some() && !is_trashed;
-    if has_left_trash || old.facts.replaced_ms != new.facts.replaced_ms {
+    if old.facts.replaced_ms != new.facts.replaced_ms {
         return RowChange::Added { is_trashed };
+    }
+    if !is_trashed && old.trashed.is_some() {
+        return RowChange::Untrashed;
     }
     if is_trashed && old.trashed.is_none() {
         return RowChange::Trashed;

@@ -122,11 +122,20 @@ impl Coverage {
     /// Whether the backup has the present file of a video.
     #[must_use]
     pub fn includes(&self, video: &VideoRecord, stamp: &Stamp) -> bool {
-        let was_trashed =
-            video.trashed.is_some() && stamp.trashed.is_none_or(|trashed| trashed <= self.position);
-        stamp.added <= self.position
-            && !self.missing.contains(&video.id)
-            && (!was_trashed || self.trashed.contains(&video.id))
+        let trashed = video.trashed.is_some().then(|| stamp.trashed.unwrap_or_default());
+        self.has_stay(video.id, stamp.added, trashed) || self.has_earlier_stay(video.id, stamp)
+    }
+
+    fn has_earlier_stay(&self, id: VideoId, stamp: &Stamp) -> bool {
+        stamp.earlier_stay.is_some_and(|(added, trashed)| self.has_stay(id, added, Some(trashed)))
+    }
+
+    /// Whether the backup has a video that was outside the trash between these positions.
+    fn has_stay(&self, id: VideoId, added: Position, trashed: Option<Position>) -> bool {
+        let was_trashed = trashed.is_some_and(|trashed| trashed <= self.position);
+        added <= self.position
+            && !self.missing.contains(&id)
+            && (!was_trashed || self.trashed.contains(&id))
     }
 }
 
@@ -161,7 +170,10 @@ impl View<'_> {
 
     /// Counts the videos outside the trash that a backup does not have.
     pub fn count_uncovered(&self, coverage: &Coverage) -> Read<u64> {
-        let mut count = self.count_added_after(coverage.position)?;
+        let mut count = 0;
+        for id in self.added_after(coverage.position)? {
+            count += u64::from(!coverage.has_earlier_stay(id, &self.stamp(RowId::video(id))?));
+        }
         for id in &coverage.missing {
             let is_listed = self.video(*id)?.is_some_and(|video| video.trashed.is_none());
             let is_counted = self.stamp(RowId::video(*id))?.added > coverage.position;

@@ -168,6 +168,9 @@ pub struct Stamp {
     /// When the video went to the trash, while it is there.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trashed: Option<Position>,
+    /// For a video that has left the trash with its file: when it had been added before, and when it was trashed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub earlier_stay: Option<(Position, Position)>,
     /// Whether it was added in place of a tombstone.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub was_deleted: bool,
@@ -341,9 +344,10 @@ impl View<'_> {
         ids::<ByChange>(self.tables, Some(&after), clamped(limit))
     }
 
-    /// Counts the videos outside the trash that were added after a position.
-    pub fn count_added_after(&self, position: Position) -> Read<u64> {
-        Ok(ids::<ByAddition>(self.tables, Some(&end_of(position)), usize::MAX)?.len() as u64)
+    /// Lists the videos outside the trash that were added after a position.
+    pub fn added_after(&self, position: Position) -> Read<Vec<VideoId>> {
+        let keys = ids::<ByAddition>(self.tables, Some(&end_of(position)), usize::MAX)?;
+        Ok(keys.into_iter().map(|(_, id)| id).collect())
     }
 }
 

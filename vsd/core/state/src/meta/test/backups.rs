@@ -177,6 +177,9 @@ fn a_backup_has_what_was_added_before_its_run_unless_a_check_has_failed() {
     };
     meta.upload(3, 3);
 
+    run(&mut meta, Command::VideoTrash { video: video_id(1) });
+    run(&mut meta, Command::VideoRestore { video: video_id(1) });
+
     let includes = |n| {
         let video = meta.view().video(video_id(n)).expect("readable").expect("it exists");
         coverage.includes(&video, &stamp_of(&meta, n))
