@@ -18,6 +18,8 @@ const PASS_DAYS: u64 = 30;
 const CATCH_UP_DAYS_MAX: u64 = 7;
 /// Every run reads at least this much, so a small backup is read whole each time.
 const SHARE_BYTES_MIN: u64 = 64 << 20;
+/// A smaller video counts as this size, since finding its files takes as long as reading that much.
+const VIDEO_BYTES_MIN: u64 = 1 << 20;
 
 /// The content of `reading.json`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -50,7 +52,7 @@ impl Reading {
         now_ms: u64,
     ) -> BTreeSet<VideoId> {
         let days = (since_last_run_ms / DAY_MS).clamp(1, CATCH_UP_DAYS_MAX);
-        let total_bytes: u64 = sizes.iter().map(|(_, bytes)| bytes).sum();
+        let total_bytes: u64 = sizes.iter().map(|(_, bytes)| VIDEO_BYTES_MIN.max(*bytes)).sum();
         let mut bytes_left = (total_bytes.div_ceil(PASS_DAYS) * days).max(SHARE_BYTES_MIN);
         if self.done_until.is_none() {
             self.pass_began_at_ms = now_ms;
@@ -62,7 +64,7 @@ impl Reading {
             if bytes_left == 0 {
                 return share;
             }
-            bytes_left = bytes_left.saturating_sub(*bytes);
+            bytes_left = bytes_left.saturating_sub(VIDEO_BYTES_MIN.max(*bytes));
             share.insert(*id);
             self.done_until = Some(*id);
         }
@@ -102,6 +104,12 @@ mod tests {
 
         assert_eq!(read, Vec::from_iter(sizes[..89].iter().map(|(id, _)| *id)));
         assert_eq!(reading.all_read_at_ms, DAY_MS, "it is the time of the first read");
+    }
+
+    #[test]
+    fn many_tiny_videos_are_read_in_shares_too() {
+        let tiny = Vec::from_iter(videos_of_a_gib(200).into_iter().map(|(id, _)| (id, 1_000)));
+        assert_eq!(Reading::default().take_share(&tiny, DAY_MS, 1).len(), 64);
     }
 
     #[test]
