@@ -26,7 +26,7 @@ fn assert_has_everything(admin: &Tools) {
     assert_eq!(titles(admin, &["--as", "ana"]), ["Songs", "Diary"]);
     assert_eq!(titles(admin, &["--as", "tom"]), ["Songs"]);
     assert_eq!(admin.items(&["group", "ls"])[0]["members"], json!(["ana"]));
-    vsctl(admin, "folder viewers Home").ok().says(&["adults"]);
+    vsctl(admin, "folder ls").ok().says(&["adults"]);
 
     assert_eq!(column(&admin.items(&["playlist", "show", "Best"]), "title"), ["Songs"]);
     assert_eq!(column(&admin.items(&["live", "channel", "ls"]), "name"), ["Club"]);

@@ -146,7 +146,7 @@ fn a_node_that_was_skipped_does_not_start_until_it_is_upgraded() {
         (vsctl(&tools, "cluster upgrade finish --yes").code == 0).then_some(())
     });
 
-    assert_ne!(cluster.node(2).vsd(&["serve"]).code, 0);
+    cluster.node(2).vsd(&["serve"]).fails(13, "VS-E1301");
 
     cluster.node_mut(2).set_program(program::path("vsd"));
     cluster.restart(2);
@@ -245,11 +245,12 @@ fn the_previous_vsctl_neither_saves_nor_restores() {
     let files = || node.tools().shell(&format!("ls -lR --full-time {}/*", backup.display())).ok();
     let saved = files().out();
 
-    for (node, verb) in [(&node, "create"), (&empty, "restore")] {
-        previous_vsctl(node, &format!("backup {verb} {}", backup.display()))
-            .fails(6, "VS-E0601")
-            .says(&["upgrade this client"]);
-    }
+    previous_vsctl(&node, &format!("backup create {}", backup.display()))
+        .fails(6, "VS-E0601")
+        .says(&["upgrade this client"]);
+    previous_vsctl(&empty, &format!("backup restore {}", backup.display()))
+        .exits_nonzero()
+        .says(&["made by a newer vsctl"]);
 
     assert_eq!(files().out(), saved);
     assert!(empty.tools().ls(&[]).is_empty());

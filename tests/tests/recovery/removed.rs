@@ -15,10 +15,11 @@ fn a_purged_or_trashed_video_comes_back_only_on_request_and_then_private() {
     let admin = library.admin();
     must(admin, "user add ben");
     let [purged, trashed] = [1, 2].map(|number| store(admin, number).id);
-    let links = [&purged, &trashed].map(|id| Issued::by(admin, &["share", id]));
+    let links = [&purged, &trashed].map(|id| Issued::by(admin, &["share", id, "--download"]));
     let plays = |link: &Issued| {
         library.ask("GET", &format!("{}/stream", link.path()), &[], "").status == 200
     };
+    assert!(links.iter().all(plays));
     must(admin, "backup create b");
 
     must(admin, &format!("video viewers {purged} --nobody"));

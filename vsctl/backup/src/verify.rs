@@ -124,7 +124,7 @@ async fn note_result(
         if find_cluster(context).await.ok()? == backup.header.cluster {
             let all_read_at_ms = context.began_at_ms;
             // Damaged videos are counted. Any other damage leaves its videos unknown until the next run.
-            let coverage = known.coverage.filter(|_| is_intact || damaged_videos > 0);
+            let coverage = if is_intact || damaged_videos > 0 { known.coverage } else { None };
             known::note(
                 v1::KnownBackup { all_read_at_ms, damaged_videos, coverage, ..known },
                 context,

@@ -96,7 +96,7 @@ pub(super) const WORK: &[Work] = &[
     Work {
         setup: BACK_UP,
         reset: "for id in $(vsctl ls -q); do vsctl purge --yes $id; done",
-        ..work(&["backup restore"], "saved", "has_all")
+        ..work(&["backup restore"], "saved --removed", "has_all")
     },
     // verifications
     Work {
@@ -191,7 +191,8 @@ pub(super) const ONE_STEP: &str = "
     playlist mv, playlist rename, playlist set, rebalance pause, rebalance resume, rebalance start,
     rebalance stop, rename, repair pause, repair resume, repair start, scrub pause, scrub resume,
     scrub start, scrub stop, search-index rebuild, session cancel, settings reset, settings set,
-    share, share revoke, sink add, sink pause, sink replay, sink resume, sink rm, sink set, sink test,
+    share, share resume, share revoke,
+    sink add, sink pause, sink replay, sink resume, sink rm, sink set, sink test,
     tag, tier add, tier check, tier claim, tier give-up, tier rm, tier set, tier snapshot,
     token create, token revoke, track rm, user add, user invite, user passwd, user rm, user set,
     video edit, video mark, video owner, video skip, video viewers";

@@ -234,7 +234,8 @@ impl<'a> Copier<'a> {
             for file in older_files {
                 if !self.is_readable(file).await? && damaged.insert(id) {
                     warn(
-                        "one of its files is damaged and cannot be replaced from the library; if the video was removed, `--prune` deletes it",
+                        "one of its files is damaged and cannot be replaced from the library; \
+                         if the video was removed, `--prune` deletes it",
                     );
                 }
             }

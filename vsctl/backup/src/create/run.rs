@@ -312,7 +312,8 @@ impl<'a> Update<'a> {
         };
 
         // What the library knows of its videos is about an earlier backup at this place, or about records that are lost.
-        let coverage = known.coverage.filter(|_| backup.has_header && backup.unreadable.is_empty());
+        let coverage =
+            if backup.has_header && backup.unreadable.is_empty() { known.coverage } else { None };
         let encryption = encryption_of(&backup).into();
         let known =
             v1::KnownBackup { place: backup.medium.place.clone(), coverage, encryption, ..known };

@@ -145,7 +145,7 @@ impl<'a> Restorer<'a> {
         let is_in_doubt = self.verdicts.of(record.id).verdict() == v1::VideoVerdict::AddClosed;
         let why = if is_in_doubt { "may have been removed" } else { "had been removed" };
         let effect = if self.has_accounts {
-            format!("to change that: `vsctl video viewers {}`", record.id.short())
+            format!("to change that: `vsctl video viewers {} NAMES`", record.id.short())
         } else {
             "that takes effect once the library has accounts".to_owned()
         };

@@ -33,7 +33,7 @@ Examples:
 pub(crate) struct ScheduleArgs {
     /// s3://BUCKET/PREFIX, or a folder [default: list the schedules]
     place: Option<String>,
-    /// Its name [default: that of the folder or bucket]
+    /// Its name [default: the folder or bucket]
     #[arg(long, requires = "place")]
     name: Option<String>,
     /// The node with the folder, if there are several

@@ -197,7 +197,10 @@ impl BackupScheduler {
                 }
                 Ok(())
             }
-            (None, _) if let Some(earlier) = earlier.filter(|_| !settings.may_be_plain) => {
+            (None, _)
+                if let Some(earlier) = earlier
+                    && !settings.may_be_plain =>
+            {
                 schedule.access.key = earlier_key;
                 schedule.is_clear_by_choice = earlier.schedule.is_clear_by_choice;
                 Ok(())

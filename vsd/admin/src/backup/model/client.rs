@@ -57,7 +57,7 @@ impl Backup {
             first_page(&view, checkpoint.as_ref(), v1::LogPosition::default()).expect("readable");
 
         let scope = changes.scope();
-        let known = earlier.filter(|_| scope != ChangeScope::Unspecified);
+        let known = if scope == ChangeScope::Unspecified { None } else { earlier };
         let known = known.map(|earlier| earlier.records.clone()).unwrap_or_default();
         let mut records = known.clone();
         if scope == ChangeScope::All {

@@ -63,8 +63,9 @@ impl Edit {
         };
         let link = library.links().choose(rng).map_or(Hash([0; 32]), |link| link.hash);
 
+        let count = rng.random_range(0..=ACCOUNTS.len());
         let members: Names =
-            ACCOUNTS.into_iter().filter(|_| rng.random()).map(str::to_owned).collect();
+            ACCOUNTS.choose_multiple(rng, count).map(|name| (*name).to_owned()).collect();
         let group = rng.random_bool(0.4).then(|| format!("@{GROUP}"));
         let viewers = rng.random_bool(0.7).then(|| members.iter().cloned().chain(group).collect());
 

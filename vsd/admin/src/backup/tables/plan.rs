@@ -11,7 +11,7 @@ use vsd_core_state::{
 use crate::backup::{checkpoint::baseline_of, names::IdsByName};
 
 /// One kind of row in a backup.
-pub(in crate::backup) trait Table: Sync {
+pub(crate) trait Table: Sync {
     fn describe(&self) -> v1::BackupTable;
 
     /// Returns the page after `page_token`, which is empty for the first.
@@ -28,7 +28,7 @@ pub(in crate::backup) trait Table: Sync {
 
 /// What a restore changes in the library.
 #[derive(Debug)]
-pub(in crate::backup) enum Action {
+pub(crate) enum Action {
     Propose(Command),
     /// The service of events checks the address, and builds the command.
     AddSink(v1::SinkSettings),
@@ -36,7 +36,7 @@ pub(in crate::backup) enum Action {
 
 /// How a step is reported once it has succeeded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::backup) enum Effect {
+pub(crate) enum Effect {
     Restores,
     Closes,
     /// Nothing is reported, since the library may have had it already.
@@ -45,22 +45,22 @@ pub(in crate::backup) enum Effect {
 
 /// The changes for one row.
 #[derive(Debug)]
-pub(in crate::backup) struct Step {
+pub(crate) struct Step {
     /// Words such as `the account ben`.
-    pub(in crate::backup) what: String,
-    pub(in crate::backup) effect: Effect,
-    pub(in crate::backup) actions: Vec<Action>,
+    pub(crate) what: String,
+    pub(crate) effect: Effect,
+    pub(crate) actions: Vec<Action>,
 }
 
 #[derive(Debug, Default)]
-pub(in crate::backup) struct Plan {
-    pub(in crate::backup) steps: Vec<Step>,
+pub(crate) struct Plan {
+    pub(crate) steps: Vec<Step>,
     /// One sentence for each difference that is left, with its remedy.
-    pub(in crate::backup) warnings: Vec<String>,
+    pub(crate) warnings: Vec<String>,
 }
 
 /// Collects the plan for one request against one state of the library.
-pub(in crate::backup) struct Planner<'a> {
+pub(crate) struct Planner<'a> {
     pub(super) view: View<'a>,
     pub(super) caller: &'a Caller,
     pub(super) request: &'a v1::RestoreRowsRequest,

@@ -54,7 +54,7 @@ pub(crate) fn describe_all() -> Vec<v1::BackupTable> {
     TABLES.iter().map(|table| table.describe()).collect()
 }
 
-pub(in crate::backup) fn find(name: &str) -> Result<&'static dyn Table, Failure> {
+pub(crate) fn find(name: &str) -> Result<&'static dyn Table, Failure> {
     let table = TABLES.into_iter().find(|table| table.describe().name == name);
     table.ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("table `{name:.64}` not found")))
 }
@@ -76,7 +76,7 @@ pub(crate) async fn save(
 }
 
 /// Plans the restore of one page, or the note that a backup is restored.
-pub(in crate::backup) fn plan(
+pub(crate) fn plan(
     view: View<'_>,
     caller: &Caller,
     request: &v1::RestoreRowsRequest,
