@@ -170,7 +170,8 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
              \"watched\":false,\"week_views\":0,\"kind\":\"clip\",\"edition\":null,\
              \"extra_of\":null,\"recorded_on\":null,\"owner\":null,\"favourites\":0,\
              \"favourite\":false,\
-             \"recorded_date\":null,\"recorded_precision\":null,\"recorded_source\":null,\"recorded_guess\":false,\"backed_up\":false}}\n"
+             \"recorded_date\":null,\"recorded_precision\":null,\"recorded_source\":null,\
+             \"recorded_guess\":false,\"backed_up\":false}}\n"
         );
         assert_eq!(shown(OutputFormat::Jsonl), jsonl);
         let yaml = format!(
@@ -182,7 +183,8 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
              year: null\n  private: false\n  position_ms: 0\n  watched: false\n  week_views: 0\n  \
              kind: clip\n  edition: null\n  extra_of: null\n  recorded_on: null\n  \
              owner: null\n  favourites: 0\n  favourite: false\n  \
-             recorded_date: null\n  recorded_precision: null\n  recorded_source: null\n  recorded_guess: false\n  backed_up: false\n\
+             recorded_date: null\n  recorded_precision: null\n  recorded_source: null\n  \
+             recorded_guess: false\n  backed_up: false\n\
              next: null\n"
         );
         assert_eq!(shown(OutputFormat::Yaml), yaml);
