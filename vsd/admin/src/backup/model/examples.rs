@@ -80,6 +80,19 @@ fn a_revoked_link_is_revoked_again_once() {
 }
 
 #[test]
+fn the_link_of_a_video_that_came_back_private_is_suspended_again() {
+    let (mut library, earlier) =
+        recover_after(&[Edit::Upload("Home"), Edit::Share(video_id(1))], &[]);
+    let mut recovered = library.recovered(110);
+    library.edit(101, &Edit::Purge(video_id(1)));
+    earlier.restore(&mut library, &Caller::AuthDisabled, true);
+
+    let report =
+        Backup::make(&library, None, 102).restore(&mut recovered, &Caller::AuthDisabled, false);
+    assert_says(&report, &["which was suspended"], &[]);
+}
+
+#[test]
 fn a_restored_link_plays_once_it_is_resumed() {
     let link = Hash::of(&51_u64.to_be_bytes());
     let (_, backup) = recover_after(&[], &[Edit::Upload("Home"), Edit::Share(video_id(50))]);

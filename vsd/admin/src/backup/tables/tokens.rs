@@ -14,7 +14,7 @@ use vsd_core_state::meta::{
 };
 
 use super::{
-    merged::{Arrival, Listed, ListedOf, MergedTable},
+    merged::{Arrival, Details, Listed, ListedOf, MergedTable},
     plan::Planner,
 };
 use crate::backup::names::parse_id;
@@ -28,6 +28,8 @@ pub(super) struct SavedLink {
     created_at_ms: u64,
     expires_at_ms: Option<u64>,
     frame_sites: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    suspension: Option<Suspension>,
 }
 
 impl SavedLink {
@@ -59,6 +61,7 @@ impl MergedTable for Links {
                 created_at_ms: link.created_ms,
                 expires_at_ms: link.expires_ms,
                 frame_sites: link.frame_sites.iter().map(FrameSite::to_string).collect(),
+                suspension: link.suspension,
             };
             let key = saved.secret_sha256.clone();
             all.push(Listed {
@@ -92,7 +95,7 @@ impl MergedTable for Links {
             created_ms: saved.created_at_ms,
             expires_ms: saved.expires_at_ms,
             frame_sites: FrameSite::parse_all(&saved.frame_sites)?,
-            suspension: Some(Suspension::Restored),
+            suspension: saved.suspension.or(Some(Suspension::Restored)),
             ..TokenRecord::new(hash, saved.grant, account, &saved.label)
         };
 
@@ -109,8 +112,23 @@ impl MergedTable for Links {
         planner.warn(
             "restored links are suspended, since you may have revoked some after the backup; check them \
              with `vsctl share ls`, then run `vsctl share resume --all`"
-                .to_owned(),
-        );
+                .to_owned(), );
+        Ok(())
+    }
+
+    fn update(
+        planner: &mut Planner<'_>,
+        local: &ListedOf<Self>,
+        saved: SavedLink,
+        _: Details,
+    ) -> Result<(), Failure> {
+        if saved.suspension > local.record.suspension {
+            let suspended = TokenRecord { suspension: saved.suspension, ..local.record.clone() };
+            planner.close(
+                format!("{}, which was suspended", Self::in_words(&saved)),
+                RestoreCommand::Link(suspended),
+            );
+        }
         Ok(())
     }
 

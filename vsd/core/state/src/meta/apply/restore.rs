@@ -67,7 +67,13 @@ impl ApplyContext<'_, '_> {
     }
 
     fn restore_link(&mut self, link: &TokenRecord) -> Result<(), ApplyError> {
-        if self.view().token(link.hash)?.is_some() {
+        if let Some(known) = self.view().token(link.hash)? {
+            if link.suspension > known.suspension {
+                self.txn.put::<Tokens>(
+                    &link.hash,
+                    &TokenRecord { suspension: link.suspension, ..known },
+                );
+            }
             return Ok(());
         }
 

@@ -129,8 +129,8 @@ pub struct TokenRecord {
     pub suspension: Option<Suspension>,
 }
 
-/// Why a restore has suspended a link.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Why a restore has suspended a link. The later reason is the stricter one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Suspension {
     /// The link came from a backup, and may have been revoked after that.
