@@ -184,7 +184,7 @@ impl<'a> Restorer<'a> {
             confirm_viewers(&record.title, record.viewers.as_deref(), self.context).await?;
         }
         let is_former = record.own.facts.replaced_ms != newest.own.facts.replaced_ms;
-        if comeback == Comeback::Open && is_former && !self.context.dry_run {
+        if is_former && !self.context.dry_run {
             let title = &record.title;
             let question = format!(
                 "revert \"{title}\" to before it was trimmed or replaced, including for its links?"
