@@ -70,7 +70,7 @@ fn a_removed_guess_stays_removed_after_a_restore() {
     must(tools, "backup create saved");
     must(tools, "export exported");
 
-    for way_back in ["backup restore saved", "upload -r exported"] {
+    for way_back in ["backup restore saved --removed", "upload -r exported"] {
         must(tools, &format!("purge {id} --yes"));
         must(tools, way_back);
         assert_eq!(year(tools, &id), Value::Null, "{way_back}");

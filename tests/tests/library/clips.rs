@@ -160,7 +160,7 @@ fn after_trimming_nothing_leads_from_the_id_or_its_link_to_what_was_cut_away() {
     vsctl(admin, &format!("backup restore {backup} {id} --at {}", text(&first_run)))
         .fails(12, "VS-E1201")
         .says(&["before it was trimmed"]);
-    must(admin, &format!("backup restore {backup}"));
+    must(admin, &format!("backup restore {backup} {id}"));
     assert_trimmed(&ana, &id, &lesson);
 }
 

@@ -71,6 +71,7 @@ const LS_KEYS: &[&str] = &[
     "recorded_precision",
     "recorded_source",
     "recorded_guess",
+    "backed_up",
 ];
 const NODE_KEYS: &[&str] = &[
     "id",

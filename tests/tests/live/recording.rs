@@ -128,7 +128,7 @@ fn a_restored_recording_is_one_file_too() {
     must(tools, &format!("rm {id}"));
     must(tools, &format!("purge {id} --yes"));
 
-    vsctl(tools, "backup restore b").ok().says(&["1 restored"]);
+    vsctl(tools, "backup restore b --removed").ok().says(&["1 restored"]);
     assert_eq!(tools.show(id)["kind"], "clip");
     let file = tools.home().join("served.mp4");
     let served = http::get(node.addr(), &format!("/videos/{id}/stream")).expect("it answers");

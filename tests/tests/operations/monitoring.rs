@@ -171,7 +171,7 @@ fn doctor_finds_what_is_wrong_and_fixes_what_it_may() {
     );
     assert_checks(&checks, "warning", &["backup"]);
     assert_checks(&checks, "ok", &["voters", "copies"]);
-    must(&tools, "backup create b");
+    must(&tools, "backup create b --no-encrypt");
     assert_checks(&doctor(&tools, &[]), "ok", &["backup"]);
 
     node.stop(Signal::SIGTERM);

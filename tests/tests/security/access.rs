@@ -341,7 +341,7 @@ fn assert_promises(served: &[(&str, String)]) {
         ("/vs.v1.Upload/Begin", Some("uploader")),
         ("/vs.v1.Meta/PurgeVideo", Some("uploader")),
         ("PUT /videos/{id}/marks", Some("uploader")),
-        ("/vs.v1.Backup/SavePlaylists", Some("admin")),
+        ("/vs.v1.Backup/SaveRows", Some("admin")),
         ("/vs.v1.Admin/RemoveNode", Some("operator")),
         ("/vs.v1.Admin/SetSetting", Some("operator")),
         ("/vs.v1.Operations/ListLogs", Some("operator")),

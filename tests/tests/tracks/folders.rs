@@ -48,7 +48,7 @@ fn a_folder_that_is_uploaded_again_adds_subtitles_and_posters_and_they_come_back
     let before = library.tracks("Harbour", "subtitle");
     must(library.tools(), "backup create backup");
     must(library.tools(), "video purge Harbour --yes");
-    must(library.tools(), "backup restore backup");
+    must(library.tools(), "backup restore backup Harbour");
     assert_eq!(library.tracks("Harbour", "subtitle"), before);
 }
 
