@@ -19,6 +19,7 @@ use vs_wire::v1::{self, Shelf};
 use vsctl_base::text::short_id;
 use vsctl_terminal::{app::App, output};
 
+use super::access::stopped_links;
 use super::{
     access::{lists::list_item, seen_by},
     listing::browse,
@@ -193,6 +194,7 @@ async fn rename(from: String, to: String, app: &App) -> anyhow::Result<()> {
         let left = counted(renamed.left, "video");
         app.ui.message(&format!("! not moved: {left} owned by other accounts"));
     }
+    stopped_links::offer_for_folder(&request.to, app).await?;
     seen_by::print_for_folder(&request.to, app).await;
     output::data(&app.style, &RENAMED_FOLDERS, &RenamedFolderRow::new(&request.to, &renamed))
 }
@@ -217,6 +219,7 @@ async fn set_viewers(args: ViewersArgs, app: &App) -> anyhow::Result<()> {
     let what =
         sanitize(&format!("the viewers of {} ({})", args.path, counted(effect.videos, "video")));
     app.report_change(&format!("set {what}"), &format!("set {what}"));
+    stopped_links::offer_for_folder(&args.path, app).await?;
     seen_by::print_for_folder(&args.path, app).await;
     for warning in effect.warnings.iter().chain(effect.shortfall.iter().map(|it| &it.what)) {
         app.ui.message(&format!("! {}", sanitize(warning)));
@@ -295,6 +298,7 @@ pub(crate) async fn mv(MvArgs { ids, folder, related }: MvArgs, app: &App) -> an
     }
 
     let ids: Vec<_> = moved.videos.iter().map(|video| video.id.clone()).collect();
+    stopped_links::offer_for_videos(&ids, app).await?;
     seen_by::print_for_videos(&ids, app).await;
     if related.are_meant {
         for left in related.videos.iter().filter(|video| !ids.contains(&video.id)) {

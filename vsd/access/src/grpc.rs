@@ -135,6 +135,18 @@ impl Access for AccessService {
         reply(self.revoke_token(&call, &request).await)
     }
 
+    async fn list_stopped_links(
+        &self,
+        request: Request<v1::StoppedLinksRequest>,
+    ) -> Reply<v1::StoppedLinks> {
+        let (call, request) = split(request)?;
+        reply(
+            self.stopped_links(&call.caller, &request)
+                .await
+                .map(|items| v1::StoppedLinks { items }),
+        )
+    }
+
     async fn resume_links(
         &self,
         request: Request<v1::ResumeLinksRequest>,

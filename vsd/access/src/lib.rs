@@ -36,6 +36,7 @@ pub mod passwords;
 mod phones;
 pub mod registration;
 pub mod service;
+mod stopped_links;
 pub mod switch;
 mod ticket;
 pub mod tokens;

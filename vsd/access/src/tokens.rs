@@ -9,13 +9,12 @@ use vs_core::{
     hash::Hash,
     id::AccountId,
     limit::ID_PREFIX_MIN,
-    text::counted,
     token::{Secret, Token},
 };
 use vs_library::folder::FolderPath;
 use vs_wire::v1::{self, create_token_request::Grant as Asked};
 use vsd_base::{boxed, call::Call, rpc::find_account, system::wall_ms};
-use vsd_core_state::meta::table::tokens::Suspension;
+
 use vsd_core_state::{
     access::{
         caller::{Caller, TokenHolder},
@@ -98,6 +97,7 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
             String::new()
         },
         ended_links: Vec::new(),
+        withheld_videos: u32::try_from(token.withheld.len()).unwrap_or(u32::MAX),
         hides_private: token.hides_private,
         has_pin: matches!(token.grant, Grant::Screen { pin: Some(_) }),
         folder: match &token.grant {
@@ -464,7 +464,11 @@ pub(crate) fn open_links_of(
 }
 
 /// The one token whose id begins with `prefix`, among those that the caller manages.
-fn find_token(view: &View<'_>, caller: &Caller, prefix: &str) -> Result<TokenRecord, Failure> {
+pub(crate) fn find_token(
+    view: &View<'_>,
+    caller: &Caller,
+    prefix: &str,
+) -> Result<TokenRecord, Failure> {
     let is_named = |token: &TokenRecord| {
         prefix.len() >= ID_PREFIX_MIN && token.hash.to_string().starts_with(prefix)
     };
@@ -524,40 +528,6 @@ impl AccessService {
 
         change(&self.meta, &call.repeatable(), command, subject(&info), request.dry_run).await?;
         Ok(info)
-    }
-
-    /// Lets links play again that a restore has suspended, and returns them.
-    #[boxed]
-    pub(crate) async fn resume_links(
-        &self,
-        call: &Call,
-        request: &v1::ResumeLinksRequest,
-    ) -> Result<Vec<v1::TokenInfo>, Failure> {
-        let state = self.meta.read().await?;
-        let view = state.view();
-
-        let mut links = Vec::new();
-        for id in &request.ids {
-            links.push(find_token(&view, &call.caller, id)?);
-        }
-        if request.ids.is_empty() {
-            links = view.tokens()?;
-            links.retain(|link| {
-                link.suspension == Some(Suspension::Restored) && may_manage(&call.caller, link)
-            });
-        }
-        links.retain(|link| link.suspension.is_some() && link.is_open_link(wall_ms()));
-        if links.is_empty() {
-            return Ok(Vec::new());
-        }
-
-        let hashes = Vec::from_iter(links.iter().map(|link| link.hash));
-        let subject = format!("resume {}", counted(hashes.len(), "link"));
-        let resume = AccessCommand::LinksResume { hashes };
-        change(&self.meta, &call.repeatable(), resume, subject, request.dry_run).await?;
-
-        let resumed = links.into_iter().map(|link| TokenRecord { suspension: None, ..link });
-        resumed.map(|link| to_wire(&view, &link)).collect()
     }
 
     /// Ends the token that the caller has shown, if any. Its links stay.

@@ -4584,6 +4584,9 @@ pub struct TokenInfo {
     pub hides_private: bool,
     #[prost(bool, tag = "17")]
     pub has_pin: bool,
+    /// For a link: how many videos of its playlist or channel it leaves out, because they were restricted later.
+    #[prost(uint32, tag = "18")]
+    pub withheld_videos: u32,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTokensRequest {}
@@ -4595,11 +4598,14 @@ pub struct ListTokensResponse {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ResumeLinksRequest {
-    /// Unique prefixes. None stands for all restored links that the caller may revoke, except those of videos that had been removed.
+    /// Unique prefixes. None stands for all links that the caller may revoke, and that only a restore has suspended.
     #[prost(string, repeated, tag = "1")]
     pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(bool, tag = "2")]
     pub dry_run: bool,
+    /// The ids of the withheld videos that the links show again. None stands for all.
+    #[prost(string, repeated, tag = "3")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RevokeTokenRequest {
@@ -4818,6 +4824,34 @@ pub struct Exposure {
 pub struct Exposures {
     #[prost(message, repeated, tag = "1")]
     pub items: ::prost::alloc::vec::Vec<Exposure>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoppedLinksRequest {
+    /// Whole ids.
+    #[prost(string, repeated, tag = "1")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Also the videos, channels and folders in this folder.
+    #[prost(string, optional, tag = "2")]
+    pub folder: ::core::option::Option<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoppedLink {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// Such as `ana's link “Zoo” no longer plays Lions`.
+    #[prost(string, tag = "2")]
+    pub what: ::prost::alloc::string::String,
+    /// Whether the caller may resume it.
+    #[prost(bool, tag = "3")]
+    pub may_keep: bool,
+    /// What to pass as `ResumeLinksRequest.videos`, so that the link shows no other video again.
+    #[prost(string, repeated, tag = "4")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StoppedLinks {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<StoppedLink>,
 }
 /// What a device may do that is logged in by a code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -5442,6 +5476,28 @@ pub mod access_client {
                 .insert(GrpcMethod::new("vs.v1.Access", "CloseExposures"));
             self.inner.unary(req, path, codec).await
         }
+        /// The links that no longer play these videos, because those were restricted later. ResumeLinks keeps them.
+        pub async fn list_stopped_links(
+            &mut self,
+            request: impl tonic::IntoRequest<super::StoppedLinksRequest>,
+        ) -> std::result::Result<tonic::Response<super::StoppedLinks>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Access/ListStoppedLinks",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Access", "ListStoppedLinks"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -5590,6 +5646,11 @@ pub mod access_server {
             &self,
             request: tonic::Request<super::ExposuresRequest>,
         ) -> std::result::Result<tonic::Response<super::Exposures>, tonic::Status>;
+        /// The links that no longer play these videos, because those were restricted later. ResumeLinks keeps them.
+        async fn list_stopped_links(
+            &self,
+            request: tonic::Request<super::StoppedLinksRequest>,
+        ) -> std::result::Result<tonic::Response<super::StoppedLinks>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct AccessServer<T> {
@@ -6743,6 +6804,51 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CloseExposuresSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Access/ListStoppedLinks" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListStoppedLinksSvc<T: Access>(pub Arc<T>);
+                    impl<
+                        T: Access,
+                    > tonic::server::UnaryService<super::StoppedLinksRequest>
+                    for ListStoppedLinksSvc<T> {
+                        type Response = super::StoppedLinks;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::StoppedLinksRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Access>::list_stopped_links(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListStoppedLinksSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

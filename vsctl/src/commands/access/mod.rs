@@ -11,6 +11,7 @@ pub(crate) mod prompt;
 pub(crate) mod secure;
 pub(crate) mod seen_by;
 pub(crate) mod share;
+pub(crate) mod stopped_links;
 pub(crate) mod token;
 pub(crate) mod user;
 pub(crate) mod viewers;

@@ -76,7 +76,7 @@ pub(crate) enum ShareCommand {
     #[command(after_help = "Examples:\n  vsctl share revoke 3f2a9c01\n  vsctl share revoke \
                             3f2a9c01 --dry-run")]
     Revoke(RevokeArgs),
-    /// Resume links that a restore has suspended
+    /// Resume links that a restriction or a restore has stopped
     #[command(after_help = "Examples:\n  vsctl share resume 3f2a9c01\n  vsctl share resume --all")]
     Resume(ResumeArgs),
 }

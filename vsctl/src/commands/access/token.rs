@@ -26,6 +26,7 @@ use vsctl_terminal::{
 };
 
 use super::login::token_of;
+use crate::commands::playlist_videos::find_videos;
 use crate::tables::access::{TOKENS, TokenRow};
 
 /// Create and revoke API tokens
@@ -288,15 +289,19 @@ pub(crate) struct ResumeArgs {
     /// The id from `vsctl share ls`, or a unique prefix
     #[arg(value_name = "ID", required_unless_present = "all")]
     ids: Vec<String>,
-    /// Resume all, except the links of removed videos
+    /// Resume all that only a restore has suspended
     #[arg(long, conflicts_with = "ids")]
     all: bool,
+    /// Show only this restricted video again; may be repeated
+    #[arg(long = "video", value_name = "ID", conflicts_with = "all")]
+    videos: Vec<String>,
 }
 
-/// Lets links play again that a restore has suspended.
+/// Lets links play again that a restriction or a restore has stopped.
 pub(super) async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
     TOKENS.check(&app.style)?;
-    let request = v1::ResumeLinksRequest { ids: args.ids, dry_run: app.dry_run };
+    let videos = find_videos(&args.videos, app).await?.into_iter().map(|video| video.id).collect();
+    let request = v1::ResumeLinksRequest { ids: args.ids, videos, dry_run: app.dry_run };
     let links = app.query(request, rpc!(access.resume_links)).await?.items;
 
     for link in &links {
@@ -305,7 +310,7 @@ pub(super) async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> 
     }
     if links.is_empty() {
         app.ui.message(
-            "nothing to resume; the link of a removed video needs its id from `vsctl share ls`",
+            "nothing to resume; the link of a restricted or removed video needs its id from `vsctl share ls`",
         );
     }
     if !app.style.is_plain() {

@@ -14,7 +14,7 @@ use vs_wire::v1;
 use vsctl_base::text::short_id;
 use vsctl_terminal::app::App;
 
-use super::{lists::list_item, seen_by};
+use super::{lists::list_item, seen_by, stopped_links};
 use crate::{
     commands::{
         related::{Related, RelatedArgs},
@@ -28,9 +28,9 @@ Examples:
   vsctl video viewers @last ana,group:family
   vsctl video viewers @last --everyone
 
-The owner, operators, admins and anyone with a link can always see the video.
-Folder restrictions also apply. If they exclude someone you name, the command
-asks first, and offers to move the video.";
+The owner, operators and admins can always see the video. Restricting it stops
+its earlier links. Folder restrictions also apply. If they exclude someone you
+name, the command asks first, and offers to move the video.";
 
 /// Choose who can see a video
 #[derive(Args, Debug)]
@@ -95,8 +95,11 @@ pub(crate) async fn run(args: ViewersArgs, app: &App) -> anyhow::Result<Exit> {
     }
 
     let followers = if related.are_meant { related.videos } else { Vec::new() };
-    let followers = followers.into_iter().map(|video| video.id);
-    seen_by::print_for_videos(&Vec::from_iter(followers.chain([video.id])), app).await;
+    let changed = Vec::from_iter(followers.into_iter().map(|video| video.id).chain([video.id]));
+    if !args.close_all {
+        stopped_links::offer_for_videos(&changed, app).await?;
+    }
+    seen_by::print_for_videos(&changed, app).await;
     Ok(Exit::Ok)
 }
 

@@ -24,6 +24,7 @@ use vs_wire::v1;
 use vsctl_base::text::short_id;
 use vsctl_terminal::app::App;
 
+use super::access::stopped_links;
 use super::{access::seen_by, names::for_each_video, widening::asking_if_wider};
 use crate::completion;
 
@@ -189,6 +190,7 @@ pub(super) async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
 
         report(&video, &patch, app);
         if set_tags.iter().map(|tag| &tag.key).chain(&args.untag).any(|key| key == FOLDER_TAG) {
+            stopped_links::offer_for_videos(std::slice::from_ref(&video.id), app).await?;
             seen_by::print_for_videos(std::slice::from_ref(&video.id), app).await;
         }
         Ok(video)

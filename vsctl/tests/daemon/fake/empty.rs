@@ -52,6 +52,7 @@ answer! {
     access_server::Access,
     empty {
         list_exposures(ExposuresRequest) -> Exposures;
+        list_stopped_links(StoppedLinksRequest) -> StoppedLinks;
     }
     unimplemented {
         secure(SecureRequest) -> Identity;

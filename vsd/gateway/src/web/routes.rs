@@ -16,7 +16,8 @@ use super::{
     browse::{self, film, library, lists, shared, suggestions},
     live,
     manage::{
-        dates, edit, edit_form, exposures, folder, playlist, playlists, selection, share, trim,
+        dates, edit, edit_form, exposures, folder, playlist, playlists, selection, share,
+        stopped_links, trim,
     },
     parts::{assets, urls::ClipList},
     status, upload, watch,
@@ -114,6 +115,10 @@ fn managing() -> Routes {
             .summary("Page listing how others can still watch a video")
             .gives(HTML)
             .answers(StatusCode::SEE_OTHER, "No other access"),
+        Route::new("POST /links/keep", UPLOAD, stopped_links::keep)
+            .summary("Resume links that a restriction has stopped")
+            .takes::<stopped_links::KeepForm>(FORM)
+            .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
         Route::new("POST /edit/{id}/exposures", UPLOAD, exposures::close)
             .summary("Revoke access through the selected links and copies")
             .takes::<exposures::ExposuresForm>(FORM)

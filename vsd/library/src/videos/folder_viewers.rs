@@ -16,7 +16,7 @@ use vsd_core_state::{
     },
     meta::{
         LibraryCommand, View,
-        table::{AccountRecord, FolderRules, Grant, Placed, Principals},
+        table::{AccountRecord, FolderRules, Placed, Principals},
     },
 };
 
@@ -140,7 +140,7 @@ fn effect_of(
     }
 
     if viewers.is_some() {
-        warnings.extend(warnings_of_links(view, folder, &covered, &rules)?);
+        warnings.extend(warning_of_links(view, &covered, &rules)?);
     }
 
     Ok(v1::SetFolderViewersResponse {
@@ -181,26 +181,18 @@ fn count_narrower(
     Ok(narrower)
 }
 
-/// Says which links lose videos under the new rules, and which still lead into the folder.
-fn warnings_of_links(
+/// Says how many links to other folders, playlists and channels lose videos under the new rules.
+fn warning_of_links(
     view: &View<'_>,
-    folder: &FolderPath,
     covered: &[Placed<'_>],
     rules: &FolderRules,
-) -> Result<Vec<String>, Failure> {
+) -> Result<Option<String>, Failure> {
     let rules_before = view.folder_rules()?;
     let mut losing = 0_usize;
-    let mut open = 0_usize;
+
     for token in view.tokens()?.into_iter().filter(|token| token.is_open_link(wall_ms())) {
         let Some(account) = token.account.map(|id| view.account(id)).transpose()?.flatten() else {
             continue;
-        };
-        let gets_later_videos = match &token.grant {
-            Grant::FolderLink { folder: shared, .. } => folder.contains(shared),
-            Grant::ChannelLink { channel, .. } => {
-                view.channel(*channel)?.is_some_and(|channel| folder.contains(&channel.folder))
-            }
-            _ => false,
         };
 
         let link = TokenHolder { token, account };
@@ -209,16 +201,7 @@ fn warnings_of_links(
         losing += usize::from(
             covered.iter().any(|video| before.sees_placed(*video) && !after.sees_placed(*video)),
         );
-        open +=
-            usize::from(gets_later_videos || covered.iter().any(|video| after.sees_placed(*video)));
     }
 
-    let mut warnings = Vec::new();
-    if losing > 0 {
-        warnings.push(format!("this removes videos from {}", counted(losing, "shared link")));
-    }
-    if open > 0 {
-        warnings.push(format!("this does not revoke {} to it", counted(open, "shared link")));
-    }
-    Ok(warnings)
+    Ok((losing > 0).then(|| format!("this removes videos from {}", counted(losing, "shared link"))))
 }

@@ -1,6 +1,7 @@
 //! What a restore says in the cases that it only names.
 
 use vs_core::hash::Hash;
+use vsd_core_state::meta::table::tokens::ShownAgain;
 use vsd_core_state::{
     access::caller::Caller,
     meta::{AccessCommand, table::AccountRole},
@@ -102,6 +103,6 @@ fn a_restored_link_plays_once_it_is_resumed() {
     assert_says(&report, &[], &["`vsctl share resume --all`"]);
     assert!(!library.sights().contains(&Sight::Link(link, video_id(50))));
 
-    assert!(library.run(AccessCommand::LinksResume { hashes: vec![link] }));
+    assert!(library.run(AccessCommand::LinksResume { hashes: vec![link], shown: ShownAgain::All }));
     assert!(library.sights().contains(&Sight::Link(link, video_id(50))));
 }

@@ -2,8 +2,10 @@
 //!
 //! Invariant: a restored link is suspended, since it may have been revoked after the backup. No other token is restored.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
-use vs_core::{embed::FrameSite, error::Failure, hash::Hash};
+use vs_core::{embed::FrameSite, error::Failure, hash::Hash, id::VideoId};
 use vsd_core_state::meta::{
     AccessCommand, RestoreCommand, View,
     table::{
@@ -30,6 +32,8 @@ pub(super) struct SavedLink {
     frame_sites: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     suspension: Option<Suspension>,
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    withheld: BTreeSet<VideoId>,
 }
 
 impl SavedLink {
@@ -62,6 +66,7 @@ impl MergedTable for Links {
                 expires_at_ms: link.expires_ms,
                 frame_sites: link.frame_sites.iter().map(FrameSite::to_string).collect(),
                 suspension: link.suspension,
+                withheld: link.withheld.clone(),
             };
             let key = saved.secret_sha256.clone();
             all.push(Listed {
@@ -96,6 +101,7 @@ impl MergedTable for Links {
             expires_ms: saved.expires_at_ms,
             frame_sites: FrameSite::parse_all(&saved.frame_sites)?,
             suspension: saved.suspension.or(Some(Suspension::Restored)),
+            withheld: saved.withheld,
             ..TokenRecord::new(hash, saved.grant, account, &saved.label)
         };
 
@@ -122,12 +128,17 @@ impl MergedTable for Links {
         saved: SavedLink,
         _: Details,
     ) -> Result<(), Failure> {
-        if saved.suspension > local.record.suspension {
-            let suspended = TokenRecord { suspension: saved.suspension, ..local.record.clone() };
-            planner.close(
-                format!("{}, which was suspended", Self::in_words(&saved)),
-                RestoreCommand::Link(suspended),
-            );
+        let link = &local.record;
+        let is_suspended = saved.suspension > link.suspension;
+        if is_suspended || !saved.withheld.is_subset(&link.withheld) {
+            let state = if is_suspended { "was suspended" } else { "left out restricted videos" };
+            let what = format!("{}, which {state}", Self::in_words(&saved));
+            let stopped = TokenRecord {
+                suspension: saved.suspension,
+                withheld: saved.withheld,
+                ..link.clone()
+            };
+            planner.close(what, RestoreCommand::Link(stopped));
         }
         Ok(())
     }

@@ -85,8 +85,9 @@ pub fn check_token(
     })?;
 
     match token.ended_ms(now_ms) {
-        None if token.suspension.is_some() => Err(refused("is suspended")
-            .because("it came back with a backup, and its owner has not resumed it")),
+        None if token.suspension.is_some() => {
+            Err(refused("is suspended").hint("ask whoever gave it to you to resume it"))
+        }
         None => Ok(token),
         Some(_) if token.revoked_ms.is_some() => Err(refused("was revoked")),
         Some(at_ms) => {

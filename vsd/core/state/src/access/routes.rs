@@ -122,6 +122,7 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Access/SetViewers",
             "/vs.v1.Access/CloseExposures",
             "/vs.v1.Access/ListExposures",
+            "/vs.v1.Access/ListStoppedLinks",
             "/vs.v1.Live/CreateStream",
             "/vs.v1.Live/ControlStream",
             "/vs.v1.Live/AddChannel",

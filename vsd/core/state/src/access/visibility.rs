@@ -5,6 +5,7 @@
 //! - A link reaches only what its account could share now. A link to a folder reaches no video that
 //!   has viewers of its own, or that is in a subfolder with viewers. A link to a channel reaches no
 //!   video in another folder with viewers, and none that has viewers unless the channel has too.
+//! - A suspended link reaches nothing, and no link reaches a video that it withholds.
 //! - A playlist opens no video to an account. A link to it reaches a video with viewers, or in a folder
 //!   with viewers, only if that is of the link's own account.
 //! - What another account has added to a playlist plays through its link only if that account may share it, and only
@@ -140,6 +141,9 @@ impl Visibility {
         only: Option<VideoId>,
     ) -> Result<Self, TableError> {
         let nothing = Self::without_barriers(Reach::Nothing);
+        if token.suspension.is_some() {
+            return Ok(nothing);
+        }
         let Some(shareable) = Shareable::by(account, rules) else { return Ok(nothing) };
 
         // Whoever shares a folder that has viewers means to, as with a private video. What another
@@ -157,8 +161,10 @@ impl Visibility {
                 ..Self::without_barriers(reach(LinkTarget::Folder(folder.clone())))
             },
             Grant::ChannelLink { channel, .. } if let Some(channel) = view.channel(*channel)? => {
-                let videos =
-                    channel.open_streams.iter().copied().chain(channel.last_recording).collect();
+                let mut videos = Vec::from_iter(
+                    channel.open_streams.iter().copied().chain(channel.last_recording),
+                );
+                videos.retain(|video| !token.withheld.contains(video));
                 let is_private = channel.access.viewers.is_some();
                 let reach = reach(LinkTarget::Channel { id: channel.id, videos, is_private });
                 Self { barriers: barriers_beside(&channel.folder), ..Self::without_barriers(reach) }
@@ -168,12 +174,13 @@ impl Visibility {
                 if let Some(mut playlist) = view.playlist(id)?
                     && playlist.owner == ViewerId::of(account) =>
             {
-                let videos = match only {
+                let mut videos = match only {
                     Some(video) => {
                         HashSet::from_iter(view.playlist_has(id, video)?.then_some(video))
                     }
                     None => HashSet::from_iter(view.playlist_videos(id)?),
                 };
+                videos.retain(|video| !token.withheld.contains(video));
                 playlist.album.added_by.retain(|video, _| videos.contains(video));
                 Self::of_playlist_link(account, id, videos, rules).with_contributions(
                     view,

@@ -58,6 +58,8 @@ pub(super) enum Rule {
     FailureCauses,
     /// Changes leave stamps, and deletions leave tombstones.
     Stamps,
+    /// Restricting a video stops the links that were made earlier.
+    StoppedLinks,
 }
 
 impl Rule {
@@ -80,7 +82,7 @@ impl Rule {
             Self::Playlists => 21,
             Self::AcceptedSizes | Self::SettledDraftJobs | Self::LastingBreaks => 24,
             Self::ReplicatedParts | Self::RecoveryNotes => 25,
-            Self::FailureCauses | Self::Stamps => 26,
+            Self::FailureCauses | Self::Stamps | Self::StoppedLinks => 26,
         }
     }
 

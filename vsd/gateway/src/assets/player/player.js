@@ -6,6 +6,7 @@ import { Chat } from '../streams/chat.js';
 import { removeChoices } from './choice.js';
 import { Gateways } from './gateways.js';
 import { listenToKeys, listenToSwipes, listenToTaps } from './input.js';
+import { watchLink } from './link.js';
 import { preferredLanguages, rememberWatching } from './memory.js';
 import { inLanguage, offerChapters, offerLanguages, offerQualities, offerSpeeds } from './menus.js';
 import { followWithNext } from './next.js';
@@ -91,10 +92,21 @@ function show(player) {
     play(video);
   });
   followMarks(video, info, skipBar, signal);
+  watchLink(video, info.base, signal, endWithLink);
   shareWithTime();
   if (document.querySelector('#chat')) {
     new Chat(info.base, new Gateways(info.gateways), video, signal).follow(COMMENTS_POLL_MS);
   }
+}
+
+/** Stops playing, and drops all that is buffered. */
+function endWithLink() {
+  current.abort();
+  video.replaceChildren();
+  video.removeAttribute('src');
+  video.removeAttribute('poster');
+  video.load();
+  showTrouble('The link is no longer valid.');
 }
 
 /** After a reload, the remembered position counts, and not a time in the address. */

@@ -168,10 +168,22 @@ async fn page_after(
 
     let before = VideoForm::of(video);
     let changes_audience = form.new_viewers(&before).is_some() || form.folder != before.folder;
-    if changes_audience && gateway.count_exposures(&call.caller, video.video_id()?).await? > 0 {
+    if changes_audience
+        && (gateway.count_exposures(&call.caller, video.video_id()?).await? > 0
+            || count_stopped_links(gateway, call, video).await? > 0)
+    {
         return Ok(urls::exposures_page(&video.id));
     }
     Ok(urls::watch_page(call, &video.id))
+}
+
+async fn count_stopped_links(
+    gateway: &Gateway,
+    call: &Call,
+    video: &v1::Video,
+) -> Result<usize, Failure> {
+    let asked = v1::StoppedLinksRequest { videos: vec![video.id.clone()], folder: None };
+    Ok(gateway.access.stopped_links(&call.caller, &asked).await?.len())
 }
 
 /// What keeps the viewers of the form from the video. An invalid form is refused later, with its
@@ -284,6 +296,7 @@ async fn forms(
     let related =
         gateway.library().list_related(&call.caller, std::slice::from_ref(&video.id)).await?;
     let exposed = gateway.count_exposures(&call.caller, id).await?;
+    let stopped = count_stopped_links(gateway, call, video).await?;
     let history = gateway.library().view_history(&call.caller, id)?;
 
     Ok(html! {
@@ -302,6 +315,11 @@ async fn forms(
                 p.note {
                     "Others can still watch it in "
                     a href=(urls::exposures_page(&video.id)) { (counted(exposed, "way")) } "."
+                }
+            }
+            @if stopped > 0 {
+                p.muted {
+                    a href=(urls::exposures_page(&video.id)) { (counted(stopped, "earlier link")) } " stopped playing it."
                 }
             }
             @if !related.is_empty() {

@@ -1,5 +1,5 @@
 //! The page that names the ways in which others can still watch a private, trashed or trimmed
-//! video, and closes them.
+//! video, and closes them. It also names the links that have stopped.
 
 use axum::{
     extract::State,
@@ -8,7 +8,7 @@ use axum::{
 use maud::html;
 use schemars::JsonSchema;
 use serde::Deserialize;
-use vs_core::limit::PAGE_ITEMS_MAX;
+use vs_core::{error::ErrorCode, limit::PAGE_ITEMS_MAX};
 use vs_wire::v1;
 use vsd_base::{
     call::Call,
@@ -18,6 +18,7 @@ use vsd_base::{
     },
 };
 
+use super::stopped_links;
 use crate::{
     state::{Gateway, Shared},
     web::parts::{forms::Fields, frame::Frame, urls},
@@ -48,7 +49,8 @@ pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPat
     show_or_return(&gateway, &call, &[id], done, &back).await
 }
 
-/// Shows the exposures of these videos, or leads to `back` if there are none. `done` says what has just been changed.
+/// Shows the exposures and the stopped links of these videos, or leads to `back` if there are none. `done` says what has
+/// just been changed.
 pub(crate) async fn show_or_return(
     gateway: &Gateway,
     call: &Call,
@@ -59,15 +61,25 @@ pub(crate) async fn show_or_return(
     let mut exposed = Vec::new();
     let mut exposures: Vec<v1::Exposure> = Vec::new();
     for video in videos {
-        let mut own = gateway.access.list_exposures(&call.caller, video.into()).await?.items;
+        let mut own = match gateway.access.list_exposures(&call.caller, video.into()).await {
+            // An editor may have shut itself out.
+            Err(failure) if failure.code == ErrorCode::NotFound => continue,
+            listed => listed?.items,
+        };
         own.retain(|new| exposures.iter().all(|known| known.id != new.id));
         if !own.is_empty() {
             exposed.push(video);
             exposures.extend(own);
         }
     }
+    let asked = v1::StoppedLinksRequest { videos: videos.to_vec(), folder: None };
+    let stopped = gateway.access.stopped_links(&call.caller, &asked).await?;
     let Some((first, others)) = exposed.split_first() else {
-        return Ok(Redirect::to(back).into_response());
+        if stopped.is_empty() {
+            return Ok(Redirect::to(back).into_response());
+        }
+        return Ok(Frame::titled("Earlier links have stopped")
+            .narrow(call, stopped_links::form(&stopped, back)));
     };
 
     let content = html! {
@@ -90,6 +102,7 @@ pub(crate) async fn show_or_return(
                 a.button href=(back) { "Skip" }
             }
         }
+        (stopped_links::form(&stopped, back))
     };
     Ok(Frame::titled("Others can still watch it").narrow(call, content))
 }

@@ -15,6 +15,7 @@ use vs_wire::v1;
 use vsd_base::{call::Call, http::problem::Reply};
 
 use super::audience::{Audience, audience_fields};
+use super::stopped_links;
 use crate::{
     state::{Gateway, Shared},
     web::parts::{
@@ -56,16 +57,7 @@ pub(crate) async fn save(
     Fields(form): Fields<FolderForm>,
 ) -> Reply {
     match Box::pin(apply(&gateway, &call, &form)).await {
-        Ok(warnings) if warnings.is_empty() => {
-            Ok(Redirect::to(&changed_folder_page(&form.to)).into_response())
-        }
-        Ok(warnings) => {
-            let content = html! {
-                @for warning in warnings { p.note.sentence { (warning) "." } }
-                a.button href=(changed_folder_page(&form.to)) { "Back to the folder" }
-            };
-            Ok(Frame::titled("Saved").narrow(&call, content))
-        }
+        Ok(warnings) => show_saved(&gateway, &call, &form.to, &warnings).await,
         Err(refusal) if refusal.code == ErrorCode::NotConfirmed => {
             let back = folder_page(&form.folder);
             Ok(Question::about_move(&refusal, &back)
@@ -78,6 +70,23 @@ pub(crate) async fn save(
             }))
         }
     }
+}
+
+/// Leads to the folder, unless there are warnings or stopped links to show first.
+async fn show_saved(gateway: &Gateway, call: &Call, folder: &str, warnings: &[String]) -> Reply {
+    let back = changed_folder_page(folder);
+    let asked = v1::StoppedLinksRequest { videos: Vec::new(), folder: Some(folder.to_owned()) };
+    let stopped = gateway.access.stopped_links(&call.caller, &asked).await?;
+    if warnings.is_empty() && stopped.is_empty() {
+        return Ok(Redirect::to(&back).into_response());
+    }
+
+    let content = html! {
+        @for warning in warnings { p.note.sentence { (warning) "." } }
+        (stopped_links::form(&stopped, &back))
+        @if stopped.is_empty() { a.button href=(back) { "Back to the folder" } }
+    };
+    Ok(Frame::titled("Saved").narrow(call, content))
 }
 
 /// Applies the form to its folder, and returns warnings. The viewers are set first, so that they

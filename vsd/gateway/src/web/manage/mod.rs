@@ -10,5 +10,6 @@ pub(super) mod playlist;
 pub(super) mod playlists;
 pub(super) mod selection;
 pub(super) mod share;
+pub(super) mod stopped_links;
 pub(super) mod trim;
 mod view_chart;

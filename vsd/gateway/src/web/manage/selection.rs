@@ -30,7 +30,7 @@ use crate::{
         forms::{Fields, Question, buttons, hidden_fields},
         frame::Frame,
         related::RelatedQuestion,
-        urls::{self, changed_folder_page, on_this_site},
+        urls::{changed_folder_page, on_this_site},
     },
 };
 
@@ -327,20 +327,10 @@ async fn move_to(gateway: &Gateway, call: &Call, selection: &Selection, folder: 
         with_related: selection.with_related != Some(false),
     };
     match gateway.library().move_videos(call, request).await {
-        Ok(_)
-            if let [only] = &selection.video[..]
-                && gateway
-                    .access
-                    .list_exposures(&call.caller, only.into())
-                    .await
-                    .is_ok_and(|open| !open.items.is_empty()) =>
-        {
-            let video = gateway.library().find(&call.caller, only).await?.id;
-            Ok(Redirect::to(&urls::exposures_page(&video.to_string())).into_response())
-        }
-        Ok(_) => {
-            Ok(Redirect::to(&changed_folder_page(FolderPath::of_tag(folder).as_str()))
-                .into_response())
+        Ok(moved) => {
+            let ids = Vec::from_iter(moved.videos.into_iter().map(|video| video.id));
+            let back = changed_folder_page(FolderPath::of_tag(folder).as_str());
+            exposures::show_or_return(gateway, call, &ids, "", &back).await
         }
         Err(refusal) if refusal.code == ErrorCode::NotConfirmed => {
             let confirmed = Selection { confirmed: true, ..selection.clone() };

@@ -41,6 +41,7 @@ const ASSETS: &[(&str, &[u8])] = assets![
     "player/player.js",
     "player/choice.js",
     "player/input.js",
+    "player/link.js",
     "player/marks.js",
     "player/memory.js",
     "player/menus.js",

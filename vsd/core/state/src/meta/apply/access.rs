@@ -76,7 +76,7 @@ impl ApplyContext<'_, '_> {
             }
             (AccessCommand::OwnerSet { video, owner }, _) => return self.owner_set(*video, *owner),
             (AccessCommand::PinAttempt { hash, is_right }, _) => self.pin_attempt(*hash, *is_right),
-            (AccessCommand::LinksResume { hashes }, _) => self.links_resume(hashes),
+            (AccessCommand::LinksResume { hashes, shown }, _) => self.links_resume(hashes, shown),
             (AccessCommand::Audit { entries }, _) => self.audit(entries),
         };
         result.map(|()| Response::Done)

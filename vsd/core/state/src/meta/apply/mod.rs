@@ -26,6 +26,7 @@ pub(crate) mod housekeep;
 pub(crate) mod jobs;
 mod journal;
 mod library;
+mod links;
 pub(crate) mod misplaced;
 mod nightly_backup;
 pub(crate) mod node_goals;
@@ -149,6 +150,7 @@ impl ApplyContext<'_, '_> {
 
         // The commands of a batch have recorded their own changes, and views are no events.
         if !matches!(command, Command::Batch { .. }) {
+            self.stop_links_to_restricted()?;
             self.stamp_changes()?;
         }
         if !matches!(command, Command::Batch { .. } | Command::ViewsAdd { .. }) {

@@ -67,13 +67,10 @@ impl ApplyContext<'_, '_> {
     }
 
     fn restore_link(&mut self, link: &TokenRecord) -> Result<(), ApplyError> {
-        if let Some(known) = self.view().token(link.hash)? {
-            if link.suspension > known.suspension {
-                self.txn.put::<Tokens>(
-                    &link.hash,
-                    &TokenRecord { suspension: link.suspension, ..known },
-                );
-            }
+        if let Some(mut known) = self.view().token(link.hash)? {
+            known.suspension = known.suspension.max(link.suspension);
+            known.withheld.extend(&link.withheld);
+            self.txn.put::<Tokens>(&link.hash, &known);
             return Ok(());
         }
 

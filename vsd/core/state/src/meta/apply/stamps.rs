@@ -373,7 +373,8 @@ impl<'a> Comparison<'a> {
         let new = self.after.token(hash)?.filter(is_valid);
         if let Some(token) = old.as_ref().or(new.as_ref()) {
             let row = RowId::token(token);
-            self.compare(row, old.map(|it| it.suspension), new.map(|it| it.suspension));
+            let restrictions = |link: TokenRecord| (link.suspension, link.withheld);
+            self.compare(row, old.map(restrictions), new.map(restrictions));
         }
         Ok(())
     }

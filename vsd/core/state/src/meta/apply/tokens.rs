@@ -165,16 +165,6 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
-    pub(super) fn links_resume(&mut self, hashes: &[Hash]) -> Result<(), ApplyError> {
-        check_count(Subject::Tokens, hashes.len(), TOKENS_MAX)?;
-        for hash in hashes {
-            if let Some(link) = self.view().token(*hash)? {
-                self.txn.put::<Tokens>(hash, &TokenRecord { suspension: None, ..link });
-            }
-        }
-        Ok(())
-    }
-
     /// Each wrong PIN counts for its share of an hour, as in [`RateLimit`](crate::access::limits::RateLimit).
     pub(super) fn pin_attempt(&mut self, hash: Hash, is_right: bool) -> Result<(), ApplyError> {
         const HOUR_MS: u64 = 3_600_000;

@@ -14,7 +14,7 @@ use crate::meta::table::{
     accounts::{AccountRole, ExternalId, Principals},
     audit::AuditEntry,
     security::TlsStage,
-    tokens::TokenRecord,
+    tokens::{ShownAgain, TokenRecord},
 };
 
 /// A change of who may access the cluster, or an addition to the audit log.
@@ -128,6 +128,7 @@ pub enum AccessCommand {
     /// Lets suspended links play again. Unknown ones are ignored. It needs command version 26.
     LinksResume {
         hashes: Vec<Hash>,
+        shown: ShownAgain,
     },
 }
 

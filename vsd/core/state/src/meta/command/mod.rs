@@ -532,7 +532,7 @@ impl Command {
         match self {
             Self::Access(command) => matches!(**command, AccessCommand::LinksResume { .. }),
             Self::Restore(command) => match &**command {
-                RestoreCommand::Link(link) => link.suspension.is_some(),
+                RestoreCommand::Link(link) => link.needs_version_26(),
                 other => matches!(other, RestoreCommand::CloseVideo { .. }),
             },
             Self::Tier(command) => match &**command {

@@ -29,7 +29,7 @@ pub enum RestoreCommand {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         external_id: Option<ExternalId>,
     },
-    /// Adds a link. A known one only gets its suspension, so a revoked one stays revoked.
+    /// Adds a link. A known one only gets its suspension and its withheld videos, so a revoked one stays revoked.
     Link(TokenRecord),
     /// All accounts and links that this library had at this time were restored.
     AccessDone { source: ClusterId, saved_ms: u64 },

@@ -124,19 +124,32 @@ pub struct TokenRecord {
     /// For a TV with a PIN: the time at which its wrong PINs no longer count. Only `PinAttempt` sets it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wrong_pins_until_ms: Option<u64>,
-    /// For a link: it plays nothing until somebody resumes it. A restore sets this, from command version 26 on.
+    /// For a link: it plays nothing until somebody resumes it. Set from command version 26 on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub suspension: Option<Suspension>,
+    /// For a link to a playlist or a channel: the videos that it leaves out, because they were restricted after it was made.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub withheld: BTreeSet<VideoId>,
 }
 
-/// Why a restore has suspended a link. The later reason is the stricter one.
+/// Why a link is suspended. The later reason is the stricter one, and only the first is resumed without the link's id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Suspension {
     /// The link came from a backup, and may have been revoked after that.
     Restored,
-    /// Its video had been removed. Such a link is resumed only by its id.
+    /// What it shares was restricted after it was made.
+    Restricted,
+    /// Its video had been removed.
     VideoRemoved,
+}
+
+/// Which of its withheld videos a link shows again when it is resumed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ShownAgain {
+    All,
+    Only(BTreeSet<VideoId>),
 }
 
 impl TokenRecord {
@@ -156,7 +169,23 @@ impl TokenRecord {
             hides_private: false,
             wrong_pins_until_ms: None,
             suspension: None,
+            withheld: BTreeSet::new(),
         }
+    }
+
+    /// Ends the link's suspension, and shows these of its withheld videos again.
+    pub fn resume(&mut self, shown: &ShownAgain) {
+        self.suspension = None;
+        match shown {
+            ShownAgain::All => self.withheld.clear(),
+            ShownAgain::Only(videos) => self.withheld.retain(|video| !videos.contains(video)),
+        }
+    }
+
+    /// Whether the token has a field that builds before command version 26 would drop.
+    #[must_use]
+    pub fn needs_version_26(&self) -> bool {
+        self.suspension.is_some() || !self.withheld.is_empty()
     }
 
     /// Whether the token is a link that is neither revoked nor expired.

@@ -7,6 +7,7 @@ use vs_core::{
     version::{COMMAND_VERSION, PREVIOUS_VERSION},
 };
 
+use crate::meta::table::tokens::ShownAgain;
 use crate::{
     meta::{
         AccessCommand, Command, CommandEntry, RestoreCommand, TierCommand,
@@ -44,7 +45,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         RestoreCommand::Link(TokenRecord { suspension: Some(Suspension::Restored), ..link() })
             .into(),
         RestoreCommand::CloseVideo { video: video_id(1) }.into(),
-        AccessCommand::LinksResume { hashes: vec![LINK] }.into(),
+        AccessCommand::LinksResume { hashes: vec![LINK], shown: ShownAgain::All }.into(),
     ];
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
 }
