@@ -37,14 +37,14 @@ pub(crate) fn begin_request(fields: &HashMap<String, String>) -> Result<v1::Begi
         _ => return Err(invalid("`on_duplicate` must be skip, show or new")),
     };
 
-    let leave_trashed = match field("on_trashed").as_str() {
-        "" | "restore" => false,
-        "skip" => true,
-        _ => return Err(invalid("`on_trashed` must be restore or skip")),
-    };
+    let on_trashed = field("on_trashed");
+    if !["", "restore", "skip"].contains(&on_trashed.as_str()) {
+        return Err(invalid("`on_trashed` must be restore or skip"));
+    }
 
     let mut request = v1::BeginRequest {
-        leave_trashed,
+        leave_trashed: on_trashed == "skip",
+        restore_trashed: on_trashed == "restore",
         upload: UploadId::from_random(rand::random()).to_string(),
         private: !is_public,
         keep_unplayable: ["true", "1", "yes", "on"].contains(&field("keep_unplayable").as_str()),

@@ -147,6 +147,9 @@ pub struct BeginRequest {
     /// A duplicate that is in the trash stays there.
     #[prost(bool, tag = "22")]
     pub leave_trashed: bool,
+    /// A duplicate leaves the trash with its viewers and links. Without this it comes back private, and its links stay stopped.
+    #[prost(bool, tag = "25")]
+    pub restore_trashed: bool,
     /// Earlier files of the batch have not ended. The call fails with `conflict` where it might end the upload as a duplicate.
     #[prost(bool, tag = "23")]
     pub in_advance: bool,

@@ -114,7 +114,7 @@ pub(crate) struct UploadArgs {
     #[arg(long, value_name = "WHAT", value_parser = flags::on_duplicate_parser(), default_value = "skip")]
     #[arg(hide_possible_values = true)]
     on_duplicate: OnDuplicate,
-    /// If in the trash: restore or skip [default: ask]
+    /// If in the trash: restore or skip [default: ask, or private]
     #[arg(long, value_name = "WHAT", hide_possible_values = true, conflicts_with = "watch")]
     on_trashed: Option<OnTrashed>,
     /// Verify stored duplicates; replace damaged ones
@@ -242,6 +242,7 @@ impl UploadArgs {
         Ok(VideoOptions {
             base_folder: FolderPath::parse(self.folder.as_deref().unwrap_or_default())?,
             leaves_trashed: matches!(on_trashed, Some(OnTrashed::Ask | OnTrashed::Skip)),
+            restores_trashed: on_trashed == Some(OnTrashed::Restore),
             keep_unplayable: self.keep_unplayable,
             title: self.title.clone(),
             description: self.description.clone(),

@@ -5,7 +5,7 @@ use std::{io, time::Duration};
 use vs_client::{cli::config_file, connect::Client};
 use vs_core::{error::Failure, id::UploadId, text::shell_quote_path};
 use vs_wire::v1;
-use vsctl_base::{calls::identity, context::Context, ui::ProgressReporter};
+use vsctl_base::{context::Context, ui::ProgressReporter};
 
 use super::{
     batch_slot::BatchSlot,
@@ -39,7 +39,7 @@ pub(super) async fn upload_input(
     let mut known_hash = None;
     let mut resume_file = None;
     if let Source::File(file) = &source {
-        options = options_for_file(file, transfer, context, outcome).await?;
+        options = options_for_file(file, transfer, outcome)?;
 
         // The library can answer with a video that it has only if it is offered the hash.
         outcome.bytes = file.version.size;
@@ -93,16 +93,14 @@ pub(super) async fn upload_input(
 }
 
 /// Returns the options with what the path of a file and the files beside it say.
-async fn options_for_file(
+fn options_for_file(
     file: &FileSource,
     transfer: &TransferOptions,
-    context: &Context,
     outcome: &mut UploadOutcome,
 ) -> Result<VideoOptions, Failure> {
     let (mut options, mut warnings) = transfer.options.for_file(&file.path, &transfer.roots);
     if let Some(hiding) = plan::reason_to_hide(&options) {
-        let has_accounts = identity(context).await?.token.is_some();
-        warnings.push(plan::keep_hidden(&mut options, hiding, has_accounts));
+        warnings.push(plan::keep_hidden(&mut options, hiding));
     }
 
     // A duplicate that cannot be read is sent a second time.

@@ -109,6 +109,8 @@ pub struct VideoOptions {
     pub on_duplicate: OnDuplicate,
     /// Whether a duplicate that is in the trash stays there.
     pub leaves_trashed: bool,
+    /// Whether it leaves the trash with its viewers and links, and not as a private video.
+    pub restores_trashed: bool,
     pub private: bool,
     /// `--folder`. The subfolder of each file is below it.
     pub base_folder: FolderPath,
@@ -143,6 +145,7 @@ impl Default for VideoOptions {
             is_favourite: false,
             hiding: None,
             leaves_trashed: false,
+            restores_trashed: false,
             keep_unplayable: false,
         }
     }
@@ -202,6 +205,7 @@ impl VideoOptions {
             drop_original: !self.keep_original,
             keep_unplayable: self.keep_unplayable,
             leave_trashed: self.leaves_trashed,
+            restore_trashed: self.restores_trashed,
             redundancy: self.redundancy.to_string(),
             on_duplicate: v1::OnDuplicate::from(self.on_duplicate).into(),
             ..v1::BeginRequest::default()

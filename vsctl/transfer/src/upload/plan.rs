@@ -21,17 +21,8 @@ pub(crate) fn reason_to_hide(options: &VideoOptions) -> Option<Hiding> {
 
 /// Makes the upload of a video private that may have been hidden where it comes from. Returns what
 /// the user should know.
-pub(crate) fn keep_hidden(
-    options: &mut VideoOptions,
-    hiding: Hiding,
-    has_accounts: bool,
-) -> String {
+pub(crate) fn keep_hidden(options: &mut VideoOptions, hiding: Hiding) -> String {
     let reason = hiding.reason();
-    if !has_accounts {
-        return format!(
-            "{reason}, but it cannot be made private because this library has no accounts"
-        );
-    }
 
     // A repeated upload must not close a video that its owner has opened since.
     options.private = true;
@@ -163,17 +154,9 @@ mod tests {
             VideoOptions { hiding: Some(Hiding::WasHidden), ..VideoOptions::default() };
         assert!(reason_to_hide(&options).is_some());
 
-        keep_hidden(&mut options, Hiding::WasHidden, true);
+        keep_hidden(&mut options, Hiding::WasHidden);
         assert!(options.private);
         assert_eq!(options.on_duplicate, OnDuplicate::Leave);
-    }
-
-    #[test]
-    fn without_accounts_a_hidden_video_only_gets_a_warning() {
-        let mut options =
-            VideoOptions { hiding: Some(Hiding::WasHidden), ..VideoOptions::default() };
-        assert!(keep_hidden(&mut options, Hiding::WasHidden, false).contains("no accounts"));
-        assert!(!options.private);
     }
 
     #[test]

@@ -194,13 +194,15 @@ pub fn new_upload() -> UploadId {
 /// Any other form would make an upload start over that was interrupted before an upgrade. That is why it stays `Debug` text,
 /// and why the empty fields that earlier builds did not have are cut out.
 pub(crate) fn stable_text(request: &v1::BeginRequest) -> String {
-    const LATER_FIELDS: [&str; 11] = [
+    const LATER_FIELDS: [&str; 13] = [
         r#", tus_metadata: """#,
         r#", private: false, owner: "", video: """#,
         r#", repairs: "", viewers: []"#,
         r#", more_facts_json: "", keep_unplayable: false"#,
         ", leave_trashed: false",
         ", leave_trashed: true",
+        ", restore_trashed: false",
+        ", restore_trashed: true",
         ", facts: None",
         ", in_advance: false",
         r#", same_as: """#,

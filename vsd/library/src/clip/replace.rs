@@ -19,7 +19,7 @@ use vsd_core_state::{
     meta::{
         Command, ContentReplacement, LibraryCommand, View,
         table::{
-            AssetRecord, Grant, Reason, Rejection, TokenRecord, VideoRecord, ViewerId,
+            AssetRecord, Grant, Reason, Rejection, TokenRecord, VideoRecord,
             age_rating::MinimumAge,
             receipts::{Receipt, Received},
             uploads::FILE_NAME_CHARS_MAX,
@@ -97,11 +97,9 @@ impl Clipper {
         video: &VideoRecord,
         asset: &AssetRecord,
     ) -> Result<(), Failure> {
-        let Some((owner, sha256)) = view.owner(&video.access)?.zip(asset.sha256) else {
-            return Ok(());
-        };
+        let Some(sha256) = asset.sha256 else { return Ok(()) };
         let receipts = vec![Receipt {
-            owner: ViewerId::of(&owner),
+            owner: view.receipt_owner(&video.access)?,
             item: Received::File { sha256, video: video.id },
         }];
         self.uploader.meta().change_as_node(LibraryCommand::ReceiptsAdd { receipts }).await?;

@@ -187,9 +187,6 @@ impl Inbox {
         let (admission, new_video) = self.admission(path, upload.id, sha256).await?;
         match admission {
             Admission::Normal => {}
-            Admission::Refused => {
-                return Err(removed("was sent before, and has since been removed or trimmed"));
-            }
             Admission::IntoTrash | Admission::Private { is_beside_trashed: false, .. } => {
                 upload.amend(v1::BeginRequest { private: true, ..request }).await?;
             }
@@ -208,7 +205,8 @@ impl Inbox {
         let has_made_video = video == new_video;
         let is_trashed = upload.session.is_trashed;
         if is_trashed && !self.sender.is_phone() {
-            return Err(removed("is in the library's trash"));
+            return Err(Failure::new(ErrorCode::Conflict, "this file is in the library's trash")
+                .hint("to bring it back, upload it in the browser or with vsctl"));
         }
         if is_trashed || (has_made_video && admission == Admission::IntoTrash) {
             self.trash_from_now(video).await?;
@@ -258,9 +256,7 @@ impl Inbox {
             }
             // The reason would tell of a video that the account may never have seen.
             Admission::Private { .. } => Some("it is private until you choose who sees it"),
-            Admission::Normal | Admission::Refused => {
-                record.listing.confinement.as_ref().map(explain_confinement)
-            }
+            Admission::Normal => record.listing.confinement.as_ref().map(explain_confinement),
         })
     }
 
@@ -279,11 +275,6 @@ impl Inbox {
 /// The modification time of a file, if its client has given it one.
 fn given_time(file: SentFile) -> Option<u64> {
     (file.modified_ms != file.sent_ms).then_some(file.modified_ms)
-}
-
-fn removed(reason: &str) -> Failure {
-    Failure::new(ErrorCode::Conflict, format!("this file {reason}"))
-        .hint("to bring it back, upload it in the browser or with vsctl")
 }
 
 /// Whether a file is audio by its name or its first bytes. Ogg and others begin alike with and without video.

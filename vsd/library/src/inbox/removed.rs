@@ -1,7 +1,7 @@
 //! Files that a client has sent, and that somebody has since trashed, purged or trimmed.
 //!
 //! An app may delete its copy after a success, and sends a refused file again every night. So a
-//! phone's file is always stored, but in a way that does not undo its removal.
+//! file is always stored, but in a way that does not undo its removal.
 
 use std::cmp::Reverse;
 
@@ -23,16 +23,15 @@ use crate::videos::files::is_returnable;
 pub(super) enum Admission {
     /// It becomes a video, or is the duplicate of one.
     Normal,
-    /// Only a phone needs a success for a removed file. Other clients show the error to their user.
-    Refused,
+
     /// This phone has sent it before, so it becomes a private video in the trash.
     IntoTrash,
-    /// This phone has never sent it, so it becomes a private video.
+    /// It is no resend of a phone, so it becomes a private video.
     Private {
         /// Whether the account has a video with these bytes in the trash, which must not stand in
         /// for the new one.
         is_beside_trashed: bool,
-        /// Whether the removed video was of the phone's own account.
+        /// Whether the removed video was of the sender's own account.
         was_own: bool,
     },
 }
@@ -46,9 +45,6 @@ impl Admission {
         sha256: Hash,
     ) -> Result<Self, Failure> {
         let is_removed_for_owner = is_taken_from_owner(view, sender, upload, sha256)?;
-        if !sender.is_phone() {
-            return Ok(if is_removed_for_owner { Self::Refused } else { Self::Normal });
-        }
 
         // A video that somebody has brought back is found as a duplicate, or is repaired.
         let own = videos_with_bytes(view, upload.access.owner, sha256)?;
@@ -58,9 +54,9 @@ impl Admission {
 
         let is_in_trash = !own.is_empty();
         let is_removed = is_removed_for_owner || is_in_trash;
-        if is_removed && has_sent(view, sender, path, sha256)? {
+        if is_removed && sender.is_phone() && has_sent(view, sender, path, sha256)? {
             Ok(Self::IntoTrash)
-        } else if is_removed || is_removed_by_anyone(view, sha256)? {
+        } else if is_removed || (sender.is_phone() && is_removed_by_anyone(view, sha256)?) {
             Ok(Self::Private { is_beside_trashed: is_in_trash, was_own: is_removed })
         } else {
             Ok(Self::Normal)

@@ -195,11 +195,6 @@ pub fn access_of(
         caller.require(Need::Scope(Scope::Operate))?;
     }
 
-    // A restore may mark a video as private, which then holds once the library has accounts.
-    if request.private && request.video.is_empty() && view.security()?.is_none() {
-        return Err(Rejection::from(Reason::NotSecured).into());
-    }
-
     let named =
         (!request.owner.is_empty()).then(|| find_account(view, &request.owner)).transpose()?;
     let viewers = request.viewers.iter().filter_map(|name| view.principal_named(name).transpose());

@@ -1,4 +1,4 @@
-//! Keeps an upload from showing what somebody has hidden: a file that was trashed or trimmed, or a
+//! Keeps an upload from showing what somebody has hidden: a file that was trashed, trimmed or purged, or a
 //! copy of a private video.
 //!
 //! Invariant: only the videos that the uploader sees count, so that an upload reveals no other.
@@ -18,6 +18,7 @@ use vsd_core_state::{
         LibraryCommand, View,
         table::{
             AssetRecord, Placed, Principals, Scope, UploadRecord, VideoRecord,
+            receipts::ReceiptKey,
             uploads::{Confinement, ListingRules},
             videos::folder_in,
         },
@@ -43,6 +44,8 @@ pub(super) fn rules_for(
         is_restore: !request.video.is_empty(),
         confinement: None,
         same_as: exported,
+        restores_trashed: request.restore_trashed,
+        inherited_age: None,
     }
 }
 
@@ -117,6 +120,9 @@ fn uploader_to_confine(view: &View<'_>, upload: &UploadRecord) -> Result<Option<
     if has_own_viewers {
         return Ok(None);
     }
+    if view.security()?.is_none() {
+        return Ok(Some(Caller::AuthDisabled));
+    }
     Ok(view.owner(&upload.access)?.map(Caller::looking_as))
 }
 
@@ -131,6 +137,20 @@ fn was_trimmed(view: &View<'_>, visibility: &Visibility, sha256: Hash) -> Result
         }
     }
     Ok(false)
+}
+
+/// Whether a video with these bytes was purged. Only an uploader who sees everything learns that of another account's video.
+fn was_purged(
+    view: &View<'_>,
+    visibility: &Visibility,
+    upload: &UploadRecord,
+    sha256: Hash,
+) -> Result<bool, Failure> {
+    let key = ReceiptKey::Purged(sha256);
+    if visibility.sees_everything() {
+        return Ok(!view.received_by_anyone(key)?.is_empty());
+    }
+    Ok(view.received(view.receipt_owner(&upload.access)?, key)?.is_some())
 }
 
 /// Whether an upload with these bytes is the uncut file of a video that its uploader sees.
@@ -155,6 +175,10 @@ async fn confinement_of_file(
     let visibility = Visibility::new(&view, uploader)?;
     if was_trimmed(&view, &visibility, sha256)? {
         return Ok(Some(Confinement::Uncut));
+    }
+
+    if was_purged(&view, &visibility, upload, sha256)? {
+        return Ok(Some(Confinement::Purged));
     }
 
     let mut equals = Vec::from_iter(catalog.videos_of_file(sha256).map(|video| video.placed()));
@@ -217,12 +241,26 @@ pub(super) fn notice(
     session: &v1::Session,
     video: &VideoRecord,
 ) -> Result<Option<String>, Failure> {
+    let has_accounts = view.security()?.is_some();
+    let is_private = video.access.viewers.is_some();
+    let is_as_it_was = upload.listing.restores_trashed || upload.listing.is_restore;
+
     let what = match &upload.listing.confinement {
-        _ if session.restored && view.security()?.is_some() => "it was restored from the trash",
+        _ if session.restored && is_private && !is_as_it_was => {
+            "it was restored from the trash, as a private video without its links"
+        }
+        _ if session.restored && has_accounts => "it was restored from the trash",
         _ if session.deduplicated && !session.is_added => return Ok(None),
         Some(confinement) => explain_confinement(confinement),
+        None if is_private && !has_accounts && !upload.listing.is_restore => {
+            "it is marked as private"
+        }
         None => return Ok(None),
     };
+
+    if !has_accounts {
+        return Ok(Some(format!("{what}; that holds only once the library has accounts")));
+    }
     Ok(Some(format!(
         "{what}; it is visible to {}",
         seen_by(&Audiences::new(view, wall_ms())?, video)
@@ -237,5 +275,6 @@ pub(crate) fn explain_confinement(confinement: &Confinement) -> &'static str {
         }
         Confinement::Uncut => "it is private because it is the uncut file of a trimmed video",
         Confinement::Trashed => "it is private because a video with the same file is in the trash",
+        Confinement::Purged => "it is private because a video with the same file was purged",
     }
 }

@@ -50,6 +50,7 @@ impl Row {
             Self::Receipt(
                 Received::Album { playlist, .. } | Received::AlbumVideo { playlist, .. },
             ) => view.playlist(*playlist)?.is_none(),
+            Self::Receipt(Received::Purged { .. }) => true,
         })
     }
 }

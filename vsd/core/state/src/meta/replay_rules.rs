@@ -60,6 +60,8 @@ pub(super) enum Rule {
     Stamps,
     /// Restricting a video stops the links that were made earlier.
     StoppedLinks,
+    /// An upload brings a trashed video back as a private one, purged files are remembered, and a private mark needs no accounts.
+    ClosedRepeats,
 }
 
 impl Rule {
@@ -82,7 +84,7 @@ impl Rule {
             Self::Playlists => 21,
             Self::AcceptedSizes | Self::SettledDraftJobs | Self::LastingBreaks => 24,
             Self::ReplicatedParts | Self::RecoveryNotes => 25,
-            Self::FailureCauses | Self::Stamps | Self::StoppedLinks => 26,
+            Self::FailureCauses | Self::Stamps | Self::StoppedLinks | Self::ClosedRepeats => 26,
         }
     }
 

@@ -6,6 +6,7 @@ use vs_core::hash::Hash;
 use super::context::{ApplyContext, ApplyError, ApplyResult, check_count, reject};
 use crate::meta::{
     command::access::AccessCommand,
+    replay_rules::Rule,
     table::{
         audit::{AUDIT_BATCH_MAX, Audit, AuditEntry},
         rejection::{Reason, Subject},
@@ -23,6 +24,13 @@ impl ApplyContext<'_, '_> {
                 self.secure(known, *authority, *replaces, *goal)
             }
             (AccessCommand::AdminToken { account, hash }, _) => self.admin_token(*account, *hash),
+
+            // An upload may have marked the video as private, for the time when there are accounts.
+            (AccessCommand::ViewersSet { video, viewers: None }, None)
+                if self.view().follows(Rule::ClosedRepeats)? =>
+            {
+                return self.viewers_set(*video, None);
+            }
 
             (_, None) => reject(Reason::NotSecured),
 

@@ -62,7 +62,7 @@ impl ApplyContext<'_, '_> {
         let answer = self.store_video_change(video, EventKind::VideoEdited { video: before.id })?;
 
         // This comes last, or the new content would go with its only video.
-        self.purge(source)?;
+        self.remove_video(source)?;
         Ok(answer)
     }
 

@@ -12,7 +12,7 @@ use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
 use crate::meta::{
     replay_rules::Rule,
     table::{
-        accounts::AccountRole,
+        accounts::{AccountRole, Principals},
         assets::AssetRecord,
         events::EventKind,
         rejection::{Reason, Rejection},
@@ -211,8 +211,8 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Applies an upload to the existing video that it is answered with. A video in the trash is
-    /// restored, and gets the upload's tags, description and title. Returns whether it was in the
-    /// trash.
+    /// restored, and gets the upload's tags, description and title. It comes back private and without
+    /// links, unless the upload asks for more. Returns whether it was in the trash.
     fn restore_as_uploaded(
         &mut self,
         id: VideoId,
@@ -226,6 +226,12 @@ impl ApplyContext<'_, '_> {
             return Ok(false);
         }
         let was_trashed = self.restore(id)?;
+
+        let is_asked_for = upload.listing.restores_trashed || upload.listing.is_restore;
+        if was_trashed && !is_asked_for && self.view().follows(Rule::ClosedRepeats)? {
+            self.viewers_set(id, Some(&Principals::new()))?;
+            self.stop_links_to_removed(id)?;
+        }
 
         // A private upload makes a video private that every account could see.
         if upload.access.viewers.is_some()

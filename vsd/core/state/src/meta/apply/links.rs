@@ -44,6 +44,19 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
+    /// Stops the links that would play a video which comes back as a private one.
+    pub(super) fn stop_links_to_removed(&mut self, id: VideoId) -> Result<(), TableError> {
+        for mut link in self.view().links_to_removed(id, self.wall_ms)? {
+            if matches!(link.grant, Grant::Link { .. }) {
+                link.suspension = Some(Suspension::VideoRemoved);
+            } else {
+                link.withheld.insert(id);
+            }
+            self.txn.put::<Tokens>(&link.hash, &link);
+        }
+        Ok(())
+    }
+
     pub(super) fn links_resume(
         &mut self,
         hashes: &[Hash],

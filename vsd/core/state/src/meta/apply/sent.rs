@@ -7,10 +7,11 @@ use super::{
     context::{ApplyContext, ApplyError, check_count, check_text},
     uploads::check_title,
 };
+use crate::meta::replay_rules::Rule;
 use crate::meta::{
     command::library::{FinalName, SentChange},
     table::{
-        EventKind, Subject, VideoRecord, ViewerId,
+        EventKind, Subject, VideoRecord,
         receipts::{Receipt, Receipts, Received},
         sent::{
             SENT_NAMES_MAX, SENT_PATH_CHARS_MAX, Sender, Senders, SentName, SentNames, SentRecord,
@@ -72,6 +73,18 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
+    /// Lets a later upload of the video's file know that it was purged.
+    pub(super) fn remember_purged_file(&mut self, video: &VideoRecord) -> Result<(), ApplyError> {
+        let view = self.view();
+        if let Some(sha256) = view.asset(video.asset)?.and_then(|asset| asset.sha256)
+            && view.follows(Rule::ClosedRepeats)?
+        {
+            let owner = view.receipt_owner(&video.access)?;
+            self.add_receipts(&[Receipt { owner, item: Received::Purged { sha256 } }])?;
+        }
+        Ok(())
+    }
+
     /// Whoever purges a damaged video still wants its file, so that may be sent again.
     pub(super) fn forget_receipt_if_damaged(
         &mut self,
@@ -85,8 +98,7 @@ impl ApplyContext<'_, '_> {
         else {
             return Ok(());
         };
-        let owner =
-            self.view().owner(&video.access)?.as_ref().map_or(ViewerId::FIRST, ViewerId::of);
+        let owner = self.view().receipt_owner(&video.access)?;
         let key = Receipt { owner, item: Received::File { sha256, video: video.id } }.key();
         if self.txn.load::<Receipts>(&key)?.is_some() {
             self.txn.delete::<Receipts>(&key);

@@ -11,6 +11,7 @@ use super::{
 };
 use crate::meta::{
     command::UploadAmendment,
+    replay_rules::Rule,
     table::{
         assets::Assets,
         layouts,
@@ -26,7 +27,7 @@ impl ApplyContext<'_, '_> {
         if upload.phase != UploadPhase::Receiving {
             return reject(Reason::UploadComplete);
         }
-        if amendment.is_private && self.view().security()?.is_none() {
+        if amendment.is_private && !self.may_mark_private()? {
             return reject(Reason::NotSecured);
         }
 
@@ -61,9 +62,24 @@ impl ApplyContext<'_, '_> {
         rules: &ListingRules,
     ) -> Result<(), ApplyError> {
         let (mut upload, _) = self.require_open_upload(id)?;
-        upload.listing = rules.clone();
+        upload.listing = self.listing_rules_to_store(rules)?;
         self.txn.put::<Uploads>(&id, &upload);
         Ok(())
+    }
+
+    /// Drops the rules that nodes of an earlier command version would not store.
+    pub(super) fn listing_rules_to_store(
+        &self,
+        rules: &ListingRules,
+    ) -> Result<ListingRules, ApplyError> {
+        if self.view().follows(Rule::ClosedRepeats)? {
+            return Ok(rules.clone());
+        }
+        Ok(ListingRules { restores_trashed: false, inherited_age: None, ..rules.clone() })
+    }
+
+    fn may_mark_private(&self) -> Result<bool, ApplyError> {
+        Ok(self.view().security()?.is_some() || self.view().follows(Rule::ClosedRepeats)?)
     }
 
     pub(crate) fn upload_repin(&mut self, id: UploadId) -> ApplyResult {

@@ -195,8 +195,14 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Done)
     }
 
-    /// Removes a video for good, and its asset with the last of its videos.
+    /// Removes a video that somebody no longer wants.
     pub(crate) fn purge(&mut self, video: VideoRecord) -> Result<(), ApplyError> {
+        self.remember_purged_file(&video)?;
+        self.remove_video(video)
+    }
+
+    /// Removes a video for good, and its asset with the last of its videos.
+    pub(super) fn remove_video(&mut self, video: VideoRecord) -> Result<(), ApplyError> {
         videos::remove(self.txn, video.id)?;
         self.forget_video(video.id)?;
         self.forget_stream(video.id)?;

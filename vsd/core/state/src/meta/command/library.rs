@@ -23,10 +23,10 @@ use crate::meta::table::{
     accounts::Principals,
     edit_basis::EditBasis,
     folders::FolderRename,
-    receipts::Receipt,
+    receipts::{Receipt, Received},
     sent::{FileReport, ReportKind, Sender, SentFile, SentName},
     sources::PurgedSource,
-    uploads::ListingRules,
+    uploads::{Confinement, ListingRules},
     watching::{Progress, ViewerId},
 };
 
@@ -129,6 +129,18 @@ pub enum LibraryCommand {
     InheritedAgesSet {
         ages: Vec<(VideoId, Option<u8>)>,
     },
+}
+
+impl LibraryCommand {
+    pub(super) fn needs_version_26(&self) -> bool {
+        match self {
+            Self::ReceiptsAdd { receipts } => {
+                receipts.iter().any(|it| matches!(it.item, Received::Purged { .. }))
+            }
+            Self::ListingRulesSet { rules, .. } => rules.confinement == Some(Confinement::Purged),
+            _ => false,
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

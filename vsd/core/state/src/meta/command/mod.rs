@@ -544,6 +544,7 @@ impl Command {
                 | TierCommand::BackupTargetEnded { .. } => true,
                 _ => false,
             },
+            Self::Library(command) => command.needs_version_26(),
             Self::BackupNote(backup) => backup.coverage.is_some() || backup.encryption.is_some(),
             _ => false,
         }

@@ -1,5 +1,7 @@
 //! What routine uploads have brought once, so that they do not bring it back after somebody has removed it.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 use vs_core::{
     codec,
@@ -8,7 +10,7 @@ use vs_core::{
 };
 use vs_library::folder::FolderPath;
 
-use super::watching::ViewerId;
+use super::{accounts::VideoAccess, watching::ViewerId};
 use crate::meta::{
     table_def::{TableDef, load},
     view::{Read, View},
@@ -37,6 +39,10 @@ pub enum Received {
         playlist: PlaylistId,
         video: VideoId,
     },
+    /// The file of a video that was purged. It needs command version 26.
+    Purged {
+        sha256: Hash,
+    },
 }
 
 /// What a receipt is looked up by. Keys are hashes of its encoding, which therefore must not change.
@@ -45,6 +51,7 @@ pub enum ReceiptKey<'a> {
     File(Hash),
     Album(&'a FolderPath),
     AlbumVideo(PlaylistId, VideoId),
+    Purged(Hash),
 }
 
 impl ReceiptKey<'_> {
@@ -60,6 +67,7 @@ impl Receipt {
             Received::File { sha256, .. } => ReceiptKey::File(*sha256),
             Received::Album { folder, .. } => ReceiptKey::Album(folder),
             Received::AlbumVideo { playlist, video } => ReceiptKey::AlbumVideo(*playlist, *video),
+            Received::Purged { sha256 } => ReceiptKey::Purged(*sha256),
         };
         key.of(self.owner)
     }
@@ -78,12 +86,23 @@ impl View<'_> {
         Ok(load::<Receipts>(self.tables, &key.of(owner))?.map(|receipt| receipt.item))
     }
 
+    /// Returns the owner of the receipts for a video or an upload.
+    pub fn receipt_owner(&self, access: &VideoAccess) -> Read<ViewerId> {
+        Ok(self.owner(access)?.as_ref().map_or(ViewerId::FIRST, ViewerId::of))
+    }
+
+    /// Returns the receipts that any owner has under this key.
+    pub fn received_by_anyone(&self, key: ReceiptKey<'_>) -> Read<Vec<Received>> {
+        let mut owners = BTreeSet::from([ViewerId::FIRST]);
+        owners.extend(self.accounts()?.iter().map(ViewerId::of));
+        owners.into_iter().filter_map(|owner| self.received(owner, key).transpose()).collect()
+    }
+
     /// Returns the videos that any account has made of the file with this SHA-256. They may have been trimmed or purged since.
     pub fn videos_received_from(&self, sha256: Hash) -> Read<Vec<VideoId>> {
         let mut videos = Vec::new();
-        for account in self.accounts()? {
-            let receipt = self.received(ViewerId::of(&account), ReceiptKey::File(sha256))?;
-            if let Some(Received::File { video, .. }) = receipt {
+        for receipt in self.received_by_anyone(ReceiptKey::File(sha256))? {
+            if let Received::File { video, .. } = receipt {
                 videos.push(video);
             }
         }

@@ -125,6 +125,12 @@ pub struct ListingRules {
     /// the uploader sees it. It needs command version 25.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub same_as: Option<VideoId>,
+    /// Whether a duplicate leaves the trash with its viewers and links. It is ignored before command version 26.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub restores_trashed: bool,
+    /// The new video's `inherited_age`, so that no child sees it first. It is ignored before command version 26.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub inherited_age: Option<u8>,
 }
 
 impl ListingRules {
@@ -144,6 +150,8 @@ pub enum Confinement {
     Uncut,
     /// A video of the same file is in the trash. This needs command version 25.
     Trashed,
+    /// A video of the same file was purged. This needs command version 26.
+    Purged,
 }
 
 impl Confinement {
@@ -151,7 +159,7 @@ impl Confinement {
     pub fn viewers(&self) -> Principals {
         match self {
             Self::AsFilm(viewers) => viewers.clone(),
-            Self::Uncut | Self::Trashed => Principals::new(),
+            Self::Uncut | Self::Trashed | Self::Purged => Principals::new(),
         }
     }
 }
@@ -317,7 +325,7 @@ impl UploadRecord {
             access: self.access.clone(),
             facts: self.facts.clone(),
             film_age: None,
-            inherited_age: None,
+            inherited_age: self.listing.inherited_age,
         }
     }
 }
