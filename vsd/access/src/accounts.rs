@@ -27,7 +27,7 @@ use vsd_core_state::{
     },
 };
 use vsd_library::{
-    ages::update_ages,
+    ages::{AgeCause, update_ages},
     videos::find::{asset_of, find_own_video},
 };
 use vsd_meta::Meta;
@@ -144,7 +144,7 @@ impl AccessService {
             answer.warnings.extend(warning_of_folder_links(&state.view(), &account)?);
         }
         if sets_age_limit && !request.dry_run {
-            update_ages(&self.meta).await?;
+            update_ages(&self.meta, AgeCause::Anything).await?;
             answer.warnings.extend(self.warnings_of_age_limit(call, &account).await?);
         }
         if sets_limit && !request.dry_run {

@@ -1,39 +1,40 @@
 //! Stores the age ratings that videos get from other videos, such as an extra from its film.
 //!
 //! Only the catalog knows which videos belong together, while each request for a piece is judged by one record. So the age
-//! is stored in that record. This runs after each change that can affect it, and now and then in case a node stopped before
-//! it got there. Until then, a video without a rating of its own counts as unrated.
+//! is stored in that record. A new video is listed with its age. After each change, the videos that it can affect are
+//! updated, and now and then all of them, in case a node stopped before it got there.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use tokio::task::block_in_place;
-use vs_core::{error::Failure, id::VideoId, limit::PAGE_ITEMS_MAX};
-use vs_library::{
-    about::About,
-    naming::{VideoFacts, VideoKind},
-};
+use vs_core::{error::Failure, hash::Hash, id::VideoId, limit::PAGE_ITEMS_MAX};
+use vs_library::{about::About, naming::VideoFacts};
 use vsd_base::boxed;
+pub use vsd_core_catalog::videos::ages::AgeCause;
+use vsd_core_catalog::videos::ages::OutdatedAges;
 use vsd_core_state::meta::{LibraryCommand, table::VideoRecord};
 use vsd_meta::Meta;
 
 /// Brings `film_age`, `inherited_age` and the ratings of cuts up to date, if any account has an age limit.
 #[boxed]
-pub async fn update_ages(meta: &Meta) -> Result<(), Failure> {
+pub async fn update_ages<'a>(meta: &'a Meta, cause: AgeCause<'a>) -> Result<(), Failure> {
     if !has_age_limits(meta)? {
         return Ok(());
     }
 
+    // A follower may not have the change yet.
+    meta.read().await?;
     let (state, catalog) = meta.catalog().await?;
-    let of_films = block_in_place(|| catalog.outdated_film_ages());
-    let inherited = block_in_place(|| catalog.outdated_inherited_ages());
-    let cuts = block_in_place(|| catalog.outdated_cuts());
+    let OutdatedAges { of_films, inherited, cuts } =
+        block_in_place(|| catalog.outdated_ages(cause));
     drop(catalog);
 
-    for ages in of_films.chunks(PAGE_ITEMS_MAX as usize) {
-        meta.change_as_node(LibraryCommand::FilmAgesSet { ages: ages.to_vec() }).await?;
-    }
+    // The age of a lost film becomes an inherited one, so those are stored first.
     for ages in inherited.chunks(PAGE_ITEMS_MAX as usize) {
         meta.change_as_node(LibraryCommand::InheritedAgesSet { ages: ages.to_vec() }).await?;
+    }
+    for ages in of_films.chunks(PAGE_ITEMS_MAX as usize) {
+        meta.change_as_node(LibraryCommand::FilmAgesSet { ages: ages.to_vec() }).await?;
     }
     for (cut, age) in cuts {
         if let Some(cut) = state.view().video(cut)? {
@@ -60,32 +61,28 @@ fn rating_edit(cut: VideoRecord, age: u8) -> LibraryCommand {
 }
 
 /// Runs [`update_ages`] after a change that has succeeded. If it fails, the periodic update catches up.
-pub(crate) async fn update_ages_or_warn(meta: &Meta) {
-    if let Err(failure) = update_ages(meta).await {
+pub(crate) async fn update_ages_or_warn(meta: &Meta, cause: AgeCause<'_>) {
+    if let Err(failure) = update_ages(meta, cause).await {
         tracing::warn!(%failure, "cannot apply age ratings to related videos; will retry");
     }
 }
 
-/// Runs [`update_ages_or_warn`] for a new video, unless it is a clip that gets no age, as most are.
-#[boxed]
+/// Runs [`update_ages_or_warn`] for a video that was just listed.
 pub(crate) async fn update_ages_for_new(meta: &Meta, id: VideoId) {
-    if may_need_age(meta, id).await.unwrap_or(true) {
-        update_ages_or_warn(meta).await;
-    }
+    update_ages_or_warn(meta, AgeCause::Listed(id)).await;
 }
 
-async fn may_need_age(meta: &Meta, id: VideoId) -> Result<bool, Failure> {
+/// Returns the `inherited_age` with which a video of this file is to be listed.
+pub(crate) async fn age_for_new(
+    meta: &Meta,
+    video: &VideoRecord,
+    sha256: Hash,
+) -> Result<Option<u8>, Failure> {
     if !has_age_limits(meta)? {
-        return Ok(false);
-    }
-
-    // A follower may not have the video yet.
-    let Some(video) = meta.read().await?.view().video(id)? else { return Ok(false) };
-    if video.naming().kind != VideoKind::Clip {
-        return Ok(true);
+        return Ok(None);
     }
     let (_, catalog) = meta.catalog().await?;
-    Ok(block_in_place(|| catalog.has_any_age(id)))
+    Ok(block_in_place(|| catalog.age_for_new(video, sha256)))
 }
 
 fn has_age_limits(meta: &Meta) -> Result<bool, Failure> {

@@ -17,16 +17,15 @@ use vsd_core_state::{
     meta::{
         LibraryCommand, View,
         table::{
-            AssetRecord, Placed, Principals, Scope, UploadRecord, VideoRecord,
+            AssetRecord, Placed, Principals, Scope, UploadPhase, UploadRecord, VideoRecord,
             receipts::ReceiptKey,
             uploads::{Confinement, ListingRules},
-            videos::folder_in,
         },
     },
 };
 use vsd_meta::Meta;
 
-use crate::{copies::may_have_copies, seen_by::seen_by};
+use crate::{ages::age_for_new, copies::may_have_copies, seen_by::seen_by};
 
 /// Returns the rules of a new upload, without a confinement. `exported` is the result of [`exported_video`].
 pub(super) fn rules_for(
@@ -75,55 +74,81 @@ pub(super) fn exported_video(
     Ok(view.reusable_asset_of(id, &offered)?.map(|asset| (id, asset)))
 }
 
-/// Decides whether an upload whose bytes have all arrived becomes a private video, and stores that.
+/// Stores who may see the video of an upload whose bytes have all arrived.
 #[boxed]
 pub(crate) async fn confine(
     meta: &Meta,
     upload: &UploadRecord,
     sha256: Hash,
 ) -> Result<(), Failure> {
-    let Some(uploader) = &uploader_to_confine(&meta.local().view(), upload)? else { return Ok(()) };
-    let confinement = match confinement_of_file(meta, uploader, upload, sha256).await? {
-        Some(confinement) => Some(confinement),
-        None => viewers_of_film(meta, uploader, &upload.to_video()).await?.map(Confinement::AsFilm),
-    };
+    let rules = rules_for_file(meta, &upload.to_video(), &upload.listing, sha256).await?;
+    store_rules(meta, upload, rules).await
+}
 
-    if confinement != upload.listing.confinement {
-        let rules = ListingRules { confinement, ..upload.listing.clone() };
+/// Decides whether a new video of this file is private, and from which age on it may be seen.
+#[boxed]
+pub(super) async fn rules_for_file(
+    meta: &Meta,
+    video: &VideoRecord,
+    rules: &ListingRules,
+    sha256: Hash,
+) -> Result<ListingRules, Failure> {
+    let mut rules =
+        ListingRules { inherited_age: age_for_new(meta, video, sha256).await?, ..rules.clone() };
+
+    let uploader = uploader_to_confine(&meta.local().view(), video, &rules)?;
+    if let Some(uploader) = &uploader {
+        rules.confinement = match confinement_of_file(meta, uploader, video, sha256).await? {
+            Some(confinement) => Some(confinement),
+            None => viewers_of_film(meta, uploader, video).await?.map(Confinement::AsFilm),
+        };
+    }
+    Ok(rules)
+}
+
+/// Narrows the rules of an upload that is about to become a video, if its film was narrowed or rated since [`confine`].
+pub(super) async fn confine_again(meta: &Meta, id: UploadId) -> Result<(), Failure> {
+    let state = meta.local();
+    let view = state.view();
+    let Some(upload) = view.upload(id)? else { return Ok(()) };
+    let UploadPhase::Received { sha256, .. } = upload.phase else { return Ok(()) };
+
+    let video = upload.to_video();
+    let mut rules = upload.listing.clone();
+    rules.inherited_age = rules.inherited_age.max(age_for_new(meta, &video, sha256).await?);
+    if rules.confinement.is_none()
+        && let Some(uploader) = uploader_to_confine(&view, &video, &rules)?
+    {
+        rules.confinement =
+            viewers_of_film(meta, &uploader, &video).await?.map(Confinement::AsFilm);
+    }
+    store_rules(meta, &upload, rules).await
+}
+
+async fn store_rules(
+    meta: &Meta,
+    upload: &UploadRecord,
+    rules: ListingRules,
+) -> Result<(), Failure> {
+    if rules != upload.listing {
         meta.change_as_node(LibraryCommand::ListingRulesSet { upload: upload.id, rules }).await?;
     }
     Ok(())
 }
 
-/// Makes an upload private that is about to become a video, if its film was narrowed since [`confine`].
-pub(super) async fn confine_again(meta: &Meta, id: UploadId) -> Result<(), Failure> {
-    let state = meta.local();
-    let view = state.view();
-    let Some(upload) = view.upload(id)? else { return Ok(()) };
-    if upload.listing.confinement.is_some() || view.video(upload.video)?.is_some() {
-        return Ok(());
-    }
-
-    if let Some(uploader) = uploader_to_confine(&view, &upload)?
-        && let Some(viewers) = viewers_of_film(meta, &uploader, &upload.to_video()).await?
-    {
-        let rules =
-            ListingRules { confinement: Some(Confinement::AsFilm(viewers)), ..upload.listing };
-        meta.change_as_node(LibraryCommand::ListingRulesSet { upload: id, rules }).await?;
-    }
-    Ok(())
-}
-
 /// Returns `None` for an upload that has viewers of its own.
-fn uploader_to_confine(view: &View<'_>, upload: &UploadRecord) -> Result<Option<Caller>, Failure> {
-    let has_own_viewers = upload.access.viewers.is_some() || upload.listing.is_restore;
-    if has_own_viewers {
+fn uploader_to_confine(
+    view: &View<'_>,
+    video: &VideoRecord,
+    rules: &ListingRules,
+) -> Result<Option<Caller>, Failure> {
+    if video.access.viewers.is_some() || rules.is_restore {
         return Ok(None);
     }
     if view.security()?.is_none() {
         return Ok(Some(Caller::AuthDisabled));
     }
-    Ok(view.owner(&upload.access)?.map(Caller::looking_as))
+    Ok(view.owner(&video.access)?.map(Caller::looking_as))
 }
 
 /// Whether a video that the uploader sees had these bytes, and has others now. The trash may have purged them long ago.
@@ -143,14 +168,14 @@ fn was_trimmed(view: &View<'_>, visibility: &Visibility, sha256: Hash) -> Result
 fn was_purged(
     view: &View<'_>,
     visibility: &Visibility,
-    upload: &UploadRecord,
+    new: &VideoRecord,
     sha256: Hash,
 ) -> Result<bool, Failure> {
     let key = ReceiptKey::Purged(sha256);
     if visibility.sees_everything() {
         return Ok(!view.received_by_anyone(key)?.is_empty());
     }
-    Ok(view.received(view.receipt_owner(&upload.access)?, key)?.is_some())
+    Ok(view.received(view.receipt_owner(&new.access)?, key)?.is_some())
 }
 
 /// Whether an upload with these bytes is the uncut file of a video that its uploader sees.
@@ -167,7 +192,7 @@ pub(crate) fn is_uncut_file(
 async fn confinement_of_file(
     meta: &Meta,
     uploader: &Caller,
-    upload: &UploadRecord,
+    new: &VideoRecord,
     sha256: Hash,
 ) -> Result<Option<Confinement>, Failure> {
     let (state, catalog) = meta.catalog().await?;
@@ -177,7 +202,7 @@ async fn confinement_of_file(
         return Ok(Some(Confinement::Uncut));
     }
 
-    if was_purged(&view, &visibility, upload, sha256)? {
+    if was_purged(&view, &visibility, new, sha256)? {
         return Ok(Some(Confinement::Purged));
     }
 
@@ -188,15 +213,15 @@ async fn confinement_of_file(
     }
 
     // Whoever uploads their own private video a second time means to.
-    equals.retain(|video| video.access.owner != upload.access.owner);
+    equals.retain(|video| video.access.owner != new.access.owner);
     if equals.is_empty() {
         return Ok(None);
     }
     let audiences = Audiences::new(&view, wall_ms())?;
     equals.retain(|video| !audiences.of(*video).is_open);
 
-    let folder = folder_in(&upload.tags);
-    let new = Placed::unrated(upload.video, &folder, &upload.access);
+    let folder = new.folder();
+    let new = Placed::unrated(new.id, &folder, &new.access);
     Ok(audiences.confining_viewers(&view, new, &equals)?.map(Confinement::AsFilm))
 }
 

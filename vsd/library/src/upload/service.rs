@@ -18,6 +18,7 @@ use vsd_base::{
     rpc::{check_limit, page_start},
 };
 use vsd_core_media::upload::{state::UploadState, stored_track::verify_asset};
+use vsd_core_state::meta::table::OnDuplicate;
 use vsd_core_state::meta::table::uploads::Uploads;
 use vsd_core_state::{
     access::caller::Caller,
@@ -28,12 +29,14 @@ use vsd_core_state::{
 };
 use vsd_meta::service::cluster_view::addrs_to_try;
 
+use super::listing::rules_for_file;
 use super::{
     begin::{
         access_of, begin_command, check_can_begin, check_can_begin_in_advance, invalid, upload_id,
     },
     sessions::Uploader,
 };
+use crate::ages::update_ages_for_new;
 use crate::ffmpeg::child::check_programs;
 
 const FORWARD_TIMEOUT: Duration = Duration::from_secs(10);
@@ -101,9 +104,24 @@ impl Uploader {
         }
         check_can_begin(self, &begin).await?;
 
+        // The offered hash may list a second video of the file at once.
+        if let Some(offered) = begin.offered_sha256
+            && begin.on_duplicate == OnDuplicate::New
+        {
+            begin.listing =
+                rules_for_file(self.meta(), &begin.to_video(), &begin.listing, offered).await?;
+        }
+
         let command = Command::UploadBegin(Box::new(begin));
         self.meta().propose_for(&call.repeatable(), command).await?.into_result()?;
-        self.session(upload).await
+
+        let session = self.session(upload).await?;
+        if session.is_added
+            && let Ok(video) = session.video.parse()
+        {
+            update_ages_for_new(self.meta(), video).await;
+        }
+        Ok(session)
     }
 
     /// Passes the request on to a node with the role `uploader`.

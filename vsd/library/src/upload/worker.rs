@@ -22,7 +22,7 @@ use super::{
     spool::blocking,
 };
 use crate::{
-    ages::{update_ages, update_ages_for_new},
+    ages::{AgeCause, update_ages, update_ages_for_new},
     copies::inherit_progress,
 };
 
@@ -164,7 +164,7 @@ fn warn_scan_failed(failure: &Failure) {
 
 async fn check_ages(meta: Meta) {
     loop {
-        if let Err(failure) = update_ages(&meta).await {
+        if let Err(failure) = update_ages(&meta, AgeCause::Anything).await {
             tracing::debug!(%failure, "age ratings were not updated");
         }
         tokio::time::sleep(AGES_INTERVAL).await;

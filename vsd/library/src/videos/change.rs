@@ -30,7 +30,7 @@ use super::{
     folders::check_move,
     service::Library,
 };
-use crate::ages::update_ages_or_warn;
+use crate::ages::{AgeCause, update_ages_or_warn};
 
 /// What is to be done with a video.
 #[derive(Clone, Debug)]
@@ -78,6 +78,12 @@ impl Edit {
             || self.new_folder().is_some()
             || !self.facts.is_empty()
             || self.patch != VideoPatch::default()
+    }
+
+    fn sets_rating(&self) -> bool {
+        self.patch.age_rating.is_some()
+            || self.patch.clear.contains(&Field::AgeRating)
+            || self.facts.all_about().any(|about| about.age_rating.is_some())
     }
 
     /// The folder that its tags move the video to, if they do.
@@ -234,9 +240,12 @@ impl Library {
     ) -> Result<v1::Video, Failure> {
         let may_change_ages =
             matches!(&change, Change::Edit(edit) if edit.may_change_ages()) && !dry_run;
+        let sets_rating = matches!(&change, Change::Edit(edit) if edit.sets_rating());
         let changed = self.make_change(call, name, change, dry_run).await?;
-        if may_change_ages {
-            update_ages_or_warn(&self.meta).await;
+        if may_change_ages && let Ok(id) = changed.video_id() {
+            let ids = [id];
+            let cause = if sets_rating { AgeCause::Rated(id) } else { AgeCause::Changed(&ids) };
+            update_ages_or_warn(&self.meta, cause).await;
         }
         Ok(changed)
     }

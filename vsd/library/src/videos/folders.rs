@@ -22,7 +22,10 @@ use vsd_core_state::{
 };
 
 use super::{browse::no_folder, find::find_own_video, service::Library};
-use crate::{ages::update_ages_or_warn, seen_by::names_of};
+use crate::{
+    ages::{AgeCause, update_ages_or_warn},
+    seen_by::names_of,
+};
 
 /// The most videos, and the most uploads, that one command moves.
 const STEP_ITEMS: usize = PAGE_ITEMS_MAX as usize;
@@ -76,7 +79,7 @@ impl Library {
         let command = LibraryCommand::VideosMove { videos: ids.clone(), folder };
         let state = self.meta.change(call, command, request.dry_run).await?;
         if !request.dry_run {
-            update_ages_or_warn(&self.meta).await;
+            update_ages_or_warn(&self.meta, AgeCause::Changed(&ids)).await;
         }
 
         let view = state.view();
@@ -149,8 +152,8 @@ impl Library {
                 is_last,
             };
             self.meta.change(&call, command, request.dry_run).await?;
-            if is_last && !request.dry_run {
-                update_ages_or_warn(&self.meta).await;
+            if !request.dry_run {
+                update_ages_or_warn(&self.meta, AgeCause::Changed(step)).await;
             }
         }
         Ok(plan.counts)

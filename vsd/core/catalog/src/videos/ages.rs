@@ -2,20 +2,44 @@
 //! a cut, from an equal file, and from the series in whose folder they are.
 //!
 //! All of this includes the trash, and ignores who sees what.
+//!
+//! Invariant: a stored age goes down only after a person has changed a rating. What it came from may have been purged or renamed.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
-use vs_core::{id::VideoId, text::fold};
+use vs_core::{hash::Hash, id::VideoId, text::fold};
 use vs_library::{
     folder::FolderPath,
     naming::{VideoKind, season_of_folder},
 };
-use vsd_core_state::meta::table::age_rating::MinimumAge;
+use vsd_core_state::meta::table::{VideoRecord, age_rating::MinimumAge};
 
 use super::{related::Relation, store::Catalog, video::VideoSummary};
 
 /// A cut follows at most so many sources, which also ends a cycle of them.
 const SOURCES_MAX: usize = 8;
+
+/// What has happened, and so which ages may be out of date.
+#[derive(Clone, Copy, Debug)]
+pub enum AgeCause<'a> {
+    /// Nothing is known, so all videos are checked.
+    Anything,
+    /// These videos were moved, renamed or edited.
+    Changed(&'a [VideoId]),
+    /// The video was just listed, with the age of [`Catalog::age_for_new`].
+    Listed(VideoId),
+    /// A person has changed the rating of the video, or of its series.
+    Rated(VideoId),
+}
+
+/// The ages that are out of date, each with the right value.
+#[derive(Debug, Default)]
+pub struct OutdatedAges {
+    pub of_films: Vec<(VideoId, Option<u8>)>,
+    pub inherited: Vec<(VideoId, Option<u8>)>,
+    /// The cuts whose source is rated more strictly than they are.
+    pub cuts: Vec<(VideoId, u8)>,
+}
 
 /// The strictest rating of the series in each folder that is one's own.
 #[derive(Debug)]
@@ -81,39 +105,96 @@ fn folder_of_series(of_episode: &FolderPath, series: Option<&str>) -> Option<Fol
 }
 
 impl Catalog {
-    /// Lists the videos whose `film_age` is out of date, with the right value.
+    /// Compares the stored ages of the videos that `cause` may affect with the derived ones.
     #[must_use]
-    pub fn outdated_film_ages(&self) -> Vec<(VideoId, Option<u8>)> {
-        let mut outdated = Vec::new();
-        for video in self.videos() {
-            let age = self.film_age_for(video);
-            if age != video.ages.of_film {
-                outdated.push((video.id, age));
-            }
-        }
-        outdated
-    }
+    pub fn outdated_ages(&self, cause: AgeCause<'_>) -> OutdatedAges {
+        let affected = match cause {
+            AgeCause::Anything => self.videos().collect(),
+            AgeCause::Changed(ids) => self.affected_by(ids, cause),
+            AgeCause::Listed(id) | AgeCause::Rated(id) => self.affected_by(&[id], cause),
+        };
 
-    /// Lists the videos whose `inherited_age` is out of date, with the right value.
-    #[must_use]
-    pub fn outdated_inherited_ages(&self) -> Vec<(VideoId, Option<u8>)> {
         let series = SeriesFolders::of(self);
-        let mut outdated = Vec::new();
-        for video in self.videos() {
-            let age = self.inherited_age_for(video, &series, SOURCES_MAX);
-            if age != video.ages.inherited {
-                outdated.push((video.id, age));
+        let mut outdated = OutdatedAges::default();
+        for video in affected {
+            let of_film = self.film_age_for(video);
+            if of_film != video.ages.of_film {
+                outdated.of_films.push((video.id, of_film));
+            }
+
+            let may_lower = match cause {
+                AgeCause::Rated(_) => true,
+                AgeCause::Listed(id) => id == video.id,
+                AgeCause::Anything | AgeCause::Changed(_) => false,
+            };
+            let mut inherited = self.inherited_age_for(video, &series, SOURCES_MAX);
+            if !may_lower {
+                let of_lost_film =
+                    if of_film < video.ages.of_film { video.ages.of_film } else { None };
+                inherited = inherited.max(video.ages.inherited).max(of_lost_film);
+            }
+            if inherited != video.ages.inherited {
+                outdated.inherited.push((video.id, inherited));
+            }
+
+            let of_source = video.cut_from.and_then(|source| self.rated_age(source));
+            if of_source > video.ages.stated.years() {
+                outdated.cuts.extend(of_source.map(|age| (video.id, age)));
             }
         }
         outdated
     }
 
-    /// Whether a video has an age or gets one from others, so that [`Self::outdated_film_ages`] or
-    /// [`Self::outdated_inherited_ages`] may list it or its relatives.
+    /// Lists these videos, the others of their films and series, and the equal files and cuts of all those.
+    fn affected_by(&self, ids: &[VideoId], cause: AgeCause<'_>) -> Vec<&VideoSummary> {
+        let mut affected = BTreeSet::new();
+        let mut series_folders = BTreeSet::new();
+        for video in ids.iter().filter_map(|id| self.video(*id)) {
+            affected.insert(video.id);
+            let has_age = video.ages.stated.years().is_some();
+            let is_rated = matches!(cause, AgeCause::Rated(_));
+
+            // An extra does not rate its film, but any new file of a film may leave that unrated.
+            if video.kind != VideoKind::Extra {
+                let works = self.works_named_by(video).into_iter();
+                affected.extend(works.chain(self.extras_of(video)).map(|other| other.id));
+            }
+            if video.kind == VideoKind::Episode {
+                affected
+                    .extend(self.named(&self.titles.extras, &video.name_key).map(|extra| extra.id));
+            }
+            if (has_age && video.ages.of_series.is_some()) || is_rated {
+                series_folders.extend(folder_of_series(&video.folder, video.series()));
+            }
+        }
+        for folder in &series_folders {
+            affected.extend(
+                self.by_folder(folder).flat_map(|(_, videos)| videos).map(|video| video.id),
+            );
+        }
+
+        let mut unvisited = Vec::from_iter(affected.iter().copied());
+        while let Some(video) = unvisited.pop().and_then(|id| self.video(id)) {
+            let equals = self.equal_files(video).map(|equal| equal.id);
+            unvisited.extend(
+                equals.chain(self.cut_index.all_with(video.id)).filter(|id| affected.insert(*id)),
+            );
+        }
+        affected.into_iter().filter_map(|id| self.video(id)).collect()
+    }
+
+    /// Returns an age that is at least what a video with this file will inherit once it is listed. Only then is it known
+    /// which other files of its film are its copies.
     #[must_use]
-    pub fn has_any_age(&self, id: VideoId) -> bool {
-        let Some(video) = self.video(id) else { return false };
-        self.strictest_age(video, &SeriesFolders::of(self), SOURCES_MAX).is_some()
+    pub fn age_for_new(&self, video: &VideoRecord, sha256: Hash) -> Option<u8> {
+        let summary = VideoSummary::new(video, None);
+        let mut related = self.works_named_by(&summary);
+        if summary.ages.stated == MinimumAge::Unrated {
+            related.extend(self.videos_of_file(sha256));
+        }
+
+        let of_related = related.into_iter().filter_map(|other| self.age_with_film(other)).max();
+        of_related.max(self.inherited_age_for(&summary, &SeriesFolders::of(self), SOURCES_MAX))
     }
 
     /// Returns the strictest age that a video or its film states, or else an equal file. Unlike the stored
@@ -126,21 +207,6 @@ impl Catalog {
 
     fn age_of_equal_files(&self, video: &VideoSummary) -> Option<u8> {
         self.equal_files(video).filter_map(|equal| self.age_with_film(equal)).max()
-    }
-
-    /// Lists the cuts whose source is rated more strictly than they are, each with that age.
-    #[must_use]
-    pub fn outdated_cuts(&self) -> Vec<(VideoId, u8)> {
-        let mut outdated = Vec::new();
-        for cut in self.videos() {
-            let of_source = cut.cut_from.and_then(|source| self.rated_age(source));
-            if let Some(age) = of_source
-                && of_source > cut.ages.stated.years()
-            {
-                outdated.push((cut.id, age));
-            }
-        }
-        outdated
     }
 
     fn strictest_age(

@@ -1,7 +1,7 @@
 //! A summary of the library in memory, so that a search or a status decodes no records. It is not
 //! replicated.
 
-mod ages;
+pub mod ages;
 mod cached;
 mod clip_groups;
 mod copies;

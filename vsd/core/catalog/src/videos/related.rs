@@ -85,7 +85,7 @@ impl Catalog {
         works
     }
 
-    fn named<'a>(
+    pub(super) fn named<'a>(
         &'a self,
         index: &'a ByName,
         name: &NaturalKey,

@@ -52,6 +52,8 @@ pub struct Catalog {
     limit_index: LimitIndex,
     pub(super) copy_index: CopyIndex<WorkKey>,
     pub(super) content_index: CopyIndex<ContentKey>,
+    /// The cuts of each video.
+    pub(super) cut_index: CopyIndex<VideoId>,
     pub(super) titles: TitleIndex,
     assets: BTreeMap<AssetId, AssetRow>,
     /// The rows of `assets` that do not play. They are few, so a list can look each of its videos up here.
@@ -368,6 +370,9 @@ impl Catalog {
             if let Some(content) = old.content {
                 self.content_index.remove(content, id);
             }
+            if let Some(source) = old.cut_from {
+                self.cut_index.remove(source, id);
+            }
             self.trash.remove(&(old.trashed_at.unwrap_or_default(), id));
             self.change_asset(old.asset, |row| row.usage.remove(&old));
         }
@@ -389,6 +394,9 @@ impl Catalog {
         }
         if let Some(content) = content {
             self.content_index.insert(content, record.id);
+        }
+        if let Some(source) = summary.cut_from {
+            self.cut_index.insert(source, record.id);
         }
         self.trash.extend(summary.trashed_at.map(|at| (at, record.id)));
         self.change_asset(summary.asset, |row| row.usage.add(&summary));

@@ -10,7 +10,7 @@ use super::{
     support::{edit, move_of, place, refused, rename_of},
 };
 use crate::{
-    ages::update_ages,
+    ages::{AgeCause, update_ages},
     videos::change::{Change, Edit},
 };
 
@@ -99,7 +99,7 @@ async fn add_series(home: &Household, rating: &str) {
                 About { age_rating: Some(rating.to_owned()), ..About::default() }.unless_empty();
         })
         .await;
-    update_ages(&home.library.meta).await.expect("the ages are stored");
+    update_ages(&home.library.meta, AgeCause::Anything).await.expect("the ages are stored");
 }
 
 async fn add_cut(home: &Household, source: VideoId) -> VideoId {
@@ -213,7 +213,7 @@ async fn a_cut_keeps_the_later_rating_of_its_purged_source() {
         .change(&home.ana, &source.to_string(), Change::Purge, false)
         .await
         .expect("it is purged");
-    update_ages(&home.library.meta).await.expect("the ages are stored");
+    update_ages(&home.library.meta, AgeCause::Anything).await.expect("the ages are stored");
     assert!(!child_sees(home, cut).await);
 }
 

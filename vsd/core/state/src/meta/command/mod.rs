@@ -57,6 +57,7 @@ use super::{
         renditions::{EncoderId, RenditionKey},
         settings::SettingName,
         uploads::{ListingRules, OnDuplicate, Redundancy, TrackOptions},
+        videos::{FIRST_REVISION, VideoRecord},
     },
 };
 
@@ -650,6 +651,32 @@ pub struct UploadBegin {
     pub keeps_unplayable: bool,
     #[serde(default, skip_serializing_if = "ListingRules::is_default")]
     pub listing: ListingRules,
+}
+
+impl UploadBegin {
+    /// Returns the video that the upload describes, without its asset and its time.
+    #[must_use]
+    pub fn to_video(&self) -> VideoRecord {
+        VideoRecord {
+            id: self.video,
+            asset: AssetId::default(),
+            title: self.title.clone(),
+            description: self.description.clone(),
+            tags: self.tags.clone(),
+            file_name: self.file_name.clone(),
+            created_ms: 0,
+            revision: FIRST_REVISION,
+            trashed: None,
+            views: 0,
+            viewed_ms: None,
+            listed_index: None,
+            file_modified_ms: self.file_modified_ms,
+            access: self.access.clone(),
+            facts: self.facts.clone(),
+            film_age: None,
+            inherited_age: None,
+        }
+    }
 }
 
 /// The parameters of an upload that may still change while its bytes arrive.

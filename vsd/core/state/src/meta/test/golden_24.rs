@@ -135,6 +135,8 @@ pub(super) fn living_room_entries() -> Vec<CommandEntry> {
         is_restore: true,
         confinement: Some(Confinement::AsFilm([account.into()].into())),
         same_as: None,
+        restores_trashed: false,
+        inherited_age: None,
     };
     let uncut = ListingRules { confinement: Some(Confinement::Uncut), ..ListingRules::default() };
     let app = TokenRecord::new(Hash([3; 32]), Grant::App, Some(account), "");
