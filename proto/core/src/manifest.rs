@@ -39,6 +39,16 @@ pub const LEFT_OUT: &str = "kept in the original only";
 /// Name of the track with the poster image.
 pub const POSTER_TRACK: &str = "poster";
 
+/// Returns the name of a picture's track without its number. Videos that share a file may each have a poster, and their
+/// tracks are named `poster`, `poster-2` and so on.
+#[must_use]
+pub fn picture_role(track_name: &str) -> &str {
+    match track_name.rsplit_once('-') {
+        Some((role, number)) if number.parse::<u32>().is_ok() => role,
+        _ => track_name,
+    }
+}
+
 /// What a track contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -415,6 +425,14 @@ impl Track {
     pub fn may_be_added(&self) -> bool {
         self.kind == TrackKind::Poster
             || (self.kind == TrackKind::Subtitle && self.transcoded_from.is_none())
+    }
+
+    /// Whether the track is the picture with this [role](picture_role), and is not hidden.
+    #[must_use]
+    pub fn is_picture(&self, role: &str) -> bool {
+        self.kind == TrackKind::Poster
+            && picture_role(&self.name) == role
+            && !self.has_flag(TrackFlag::Hidden)
     }
 
     #[must_use]

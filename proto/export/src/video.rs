@@ -209,8 +209,7 @@ impl ExportedSidecar {
             return Err("it has changed since the export; use `vsctl track add` to add it anyway"
                 .to_owned());
         }
-        let artwork =
-            Artwork::of_track(&self.track).map(|_| self.track.clone()).unwrap_or_default();
+        let artwork = Artwork::of_track(&self.track).map_or("", Artwork::track_name).to_owned();
         Ok(v1::Sidecar {
             data,
             language: self.language.clone(),

@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
-use vs_core::manifest::POSTER_TRACK;
+use vs_core::manifest::{POSTER_TRACK, picture_role};
 
 use crate::naming::{VideoKind, season_of_folder};
 
@@ -39,7 +39,7 @@ impl Artwork {
 
     #[must_use]
     pub fn of_track(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|artwork| artwork.track_name() == name)
+        Self::ALL.into_iter().find(|artwork| artwork.track_name() == picture_role(name))
     }
 
     #[must_use]

@@ -4,7 +4,8 @@
 use std::path::{Path, PathBuf};
 
 use vs_core::{
-    manifest::{ORIGINAL_TRACK, POSTER_TRACK, Track},
+    manifest::{ORIGINAL_TRACK, POSTER_TRACK, Track, picture_role},
+    media::details::TrackFlag,
     subtitles::file_name::{UNKNOWN_LANGUAGE, ending_for},
     text::sanitize,
 };
@@ -55,6 +56,10 @@ pub fn split_name<'a>(uploaded_as: &'a str, track: &Track) -> (&'a str, String) 
 pub fn paths_beside(video_file: &Path, track: &Track) -> impl Iterator<Item = PathBuf> + use<> {
     let stem = video_file.with_extension("").into_os_string();
     let (words, extension) = match picture_word(track) {
+        // No program takes a file of this name for the poster.
+        Some(word) if track.has_flag(TrackFlag::Hidden) => {
+            (format!("-{word}.unlisted"), picture_extension(track))
+        }
         Some(word) => (format!("-{word}"), picture_extension(track)),
         None => (ending_for(track), "vtt".to_owned()),
     };
@@ -92,6 +97,6 @@ fn picture_extension(track: &Track) -> String {
 
 /// The word that ends the name of a picture. `None` for any other track.
 fn picture_word(track: &Track) -> Option<&'static str> {
-    let of_poster = (track.name == POSTER_TRACK).then_some(POSTER_TRACK);
+    let of_poster = (picture_role(&track.name) == POSTER_TRACK).then_some(POSTER_TRACK);
     of_poster.or_else(|| Artwork::of_track(&track.name).map(Artwork::word_beside))
 }

@@ -67,6 +67,16 @@ pub(crate) enum TrackCommand {
         /// The track's name in `vsctl track ls`
         track: String,
     },
+    /// Show a track again that a trim or a new file has hidden
+    #[command(
+        after_help = "Examples:\n  vsctl track unhide @last poster-2\n  vsctl track unhide 8f3c2a1e s1"
+    )]
+    Unhide {
+        #[command(flatten)]
+        video: VideoArg,
+        /// The track's name in `vsctl track ls`
+        track: String,
+    },
 }
 
 #[derive(Args, Debug)]
@@ -162,6 +172,7 @@ pub(crate) async fn run(command: TrackCommand, app: &App) -> anyhow::Result<Exit
         }
         TrackCommand::Add(args) => add(args, app).await,
         TrackCommand::Rm { video, track } => rm(&video.id, track, app).await,
+        TrackCommand::Unhide { video, track } => unhide(&video.id, track, app).await,
     }
 }
 
@@ -206,6 +217,7 @@ async fn add(
     };
 
     let request = v1::AddTrackRequest {
+        unhide: String::new(),
         video: app.resolve_video(&video.id).await?,
         renditions: what,
         sidecar: sidecar.map(|read| read.message),
@@ -234,6 +246,21 @@ async fn add(
     output::data(&app.style, &CHANGES, &ChangeRow::new(added.tracks, job)).map(|()| exit)
 }
 
+async fn unhide(video: &str, track: String, app: &App) -> anyhow::Result<Exit> {
+    CHANGES.check(&app.style)?;
+    let request = v1::AddTrackRequest {
+        video: app.resolve_video(video).await?,
+        unhide: track.clone(),
+        dry_run: app.dry_run,
+        ..Default::default()
+    };
+    app.mutate(request, rpc!(meta.add_track)).await?;
+
+    app.report_change(&format!("show track {track}"), &format!("track {track} is shown"));
+    output::data(&app.style, &CHANGES, &ChangeRow::new(vec![track], None))?;
+    Ok(Exit::Ok)
+}
+
 async fn rm(video: &str, track: String, app: &App) -> anyhow::Result<Exit> {
     CHANGES.check(&app.style)?;
     let request = v1::RemoveTrackRequest {
@@ -247,11 +274,7 @@ async fn rm(video: &str, track: String, app: &App) -> anyhow::Result<Exit> {
     if !app.dry_run {
         if Rendition::from_name(&track).is_none() {
             let gain = if is_hidden { ", although no space will be freed" } else { "" };
-            app.ui
-                .confirm(&format!(
-                    "permanently remove track {track} from all videos that share this file{gain}?"
-                ))
-                .await?;
+            app.ui.confirm(&format!("permanently remove track {track}{gain}?")).await?;
         }
         app.mutate(v1::RemoveTrackRequest { dry_run: false, ..request }, remove).await?;
     }

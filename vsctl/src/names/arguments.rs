@@ -164,7 +164,9 @@ pub(super) fn video_arguments(command: &mut Commands) -> Option<VideoArguments<'
 
         Commands::Track(TrackCommand::Ls(video)) => reads(One(&mut video.id)),
         Commands::Track(TrackCommand::Add(args)) => changes(One(&mut args.video.id)),
-        Commands::Track(TrackCommand::Rm { video, .. }) => changes(One(&mut video.id)),
+        Commands::Track(TrackCommand::Rm { video, .. } | TrackCommand::Unhide { video, .. }) => {
+            changes(One(&mut video.id))
+        }
 
         Commands::Redundancy(RedundancyCommand::Show(args)) => reads(Many(&mut args.videos)),
         Commands::Redundancy(RedundancyCommand::Set(args)) => changes(Many(&mut args.videos)),

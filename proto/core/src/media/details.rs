@@ -19,16 +19,19 @@ pub enum TrackFlag {
     AudioDescription,
     /// Subtitles that a model has made from speech.
     Generated,
+    /// An added track that viewers do not get, because it may describe removed content. It needs command version 26.
+    Hidden,
 }
 
 impl TrackFlag {
-    const ALL: [Self; 6] = [
+    const ALL: [Self; 7] = [
         Self::Default,
         Self::Forced,
         Self::HearingImpaired,
         Self::Commentary,
         Self::AudioDescription,
         Self::Generated,
+        Self::Hidden,
     ];
 
     /// Returns the flag's name in messages and in JSON.
@@ -41,6 +44,7 @@ impl TrackFlag {
             Self::Commentary => "commentary",
             Self::AudioDescription => "audio_description",
             Self::Generated => "generated",
+            Self::Hidden => "hidden",
         }
     }
 

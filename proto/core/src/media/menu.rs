@@ -70,6 +70,7 @@ fn flag_label(flag: TrackFlag, kind: TrackKind) -> Option<&'static str> {
         (TrackFlag::Commentary, _) => Some("Commentary"),
         (TrackFlag::AudioDescription, _) => Some("Audio description"),
         (TrackFlag::Generated, _) => Some("Generated"),
+        (TrackFlag::Hidden, _) => Some("Hidden"),
     }
 }
 

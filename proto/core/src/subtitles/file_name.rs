@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// Words for flags. The first word of a flag is the one that is written.
-const FLAG_WORDS: [(&str, TrackFlag); 7] = [
+const FLAG_WORDS: [(&str, TrackFlag); 8] = [
     ("forced", TrackFlag::Forced),
     ("foreign", TrackFlag::Forced),
     ("sdh", TrackFlag::HearingImpaired),
@@ -19,6 +19,7 @@ const FLAG_WORDS: [(&str, TrackFlag); 7] = [
     ("default", TrackFlag::Default),
     ("commentary", TrackFlag::Commentary),
     ("generated", TrackFlag::Generated),
+    ("unlisted", TrackFlag::Hidden),
 ];
 /// Stands in place of a language, where a number could be taken for part of a title.
 pub const UNKNOWN_LANGUAGE: &str = "und";

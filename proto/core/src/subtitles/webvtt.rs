@@ -43,6 +43,22 @@ pub fn piece(subtitles: &str, no: u32) -> String {
 /// what was cut away.
 #[must_use]
 pub fn cut(subtitles: &str, kept: KeptRange) -> String {
+    cut_cues(subtitles, kept, |_| true)
+}
+
+/// Like [`cut`], without the cues that cross an end of the clip. Those may say what was cut away.
+#[must_use]
+pub fn cut_strictly(subtitles: &str, kept: KeptRange) -> String {
+    cut_cues(subtitles, kept, |cue| {
+        kept.start_us <= cue.times_us.start && cue.times_us.end <= kept.end_us
+    })
+}
+
+fn cut_cues(
+    subtitles: &str,
+    kept: KeptRange,
+    is_wanted: impl Fn(&WrittenCue<'_>) -> bool,
+) -> String {
     let lines: Vec<_> = subtitles.lines().collect();
     let mut text = EMPTY_WEBVTT.to_owned();
     let before_cues = lines.split(|line| times_of(line).is_some()).next().unwrap_or_default();
@@ -51,7 +67,9 @@ pub fn cut(subtitles: &str, kept: KeptRange) -> String {
             text += &format!("\n{}\n", block.join("\n"));
         }
     }
-    for cue in cues(subtitles).iter().filter_map(|cue| moved_cue(cue, kept)) {
+    for cue in
+        cues(subtitles).iter().filter(|cue| is_wanted(cue)).filter_map(|cue| moved_cue(cue, kept))
+    {
         text += &format!("\n{cue}\n");
     }
     text

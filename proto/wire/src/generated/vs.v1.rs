@@ -1487,6 +1487,9 @@ pub struct AddTrackRequest {
     pub sidecar: ::core::option::Option<Sidecar>,
     #[prost(bool, tag = "4")]
     pub dry_run: bool,
+    /// In place of a new track: the name of a hidden one, which viewers get again.
+    #[prost(string, tag = "10")]
+    pub unhide: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AddTrackResponse {

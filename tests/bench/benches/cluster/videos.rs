@@ -349,8 +349,15 @@ impl<'a> Upload<'a> {
 
     async fn commit(&self, tracks: Vec<Track>) -> BenchResult<VideoId> {
         let Self { id: upload, ballot, .. } = *self;
-        let commit =
-            Command::Commit { upload, ballot, tracks, source: None, failure: None, cause: None };
+        let commit = Command::Commit {
+            upload,
+            ballot,
+            tracks,
+            source: None,
+            failure: None,
+            cause: None,
+            sidecars: Vec::new(),
+        };
         match self.library.propose_with_retry(commit).await? {
             Response::Listed { video, .. } => Ok(video),
             other => Err(format!("not listed: {other:?}").into()),

@@ -198,6 +198,7 @@ impl Filler<'_> {
             source: None,
             failure: None,
             cause: None,
+            sidecars: Vec::new(),
         })
         .await
         .map(drop)

@@ -23,7 +23,7 @@ use vs_core::{
     hash::Hash,
     id::VideoId,
     limit::{ID_PREFIX_MIN, TITLE_CHARS_MAX},
-    manifest::{ORIGINAL_TRACK, POSTER_TRACK, TrackKind},
+    manifest::{ORIGINAL_TRACK, POSTER_TRACK, TrackKind, picture_role},
     media::{
         details::{Chapter, TrackDetails},
         rendition::Rendition,
@@ -648,7 +648,7 @@ impl Backup {
 fn is_subtitles_or_poster(track: &str) -> bool {
     // Subtitles are named `s0`, `s1` and so on.
     let is_subtitles = track.starts_with('s');
-    is_subtitles || track == POSTER_TRACK || Artwork::of_track(track).is_some()
+    is_subtitles || picture_role(track) == POSTER_TRACK || Artwork::of_track(track).is_some()
 }
 
 /// The id in a file name of the form `ID.json`.

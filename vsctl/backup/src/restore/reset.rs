@@ -132,9 +132,10 @@ impl Reset<'_> {
         let Self { backup, record, context, .. } = *self;
         let video = record.id.to_string();
         let mut posters = context.load_manifest(&video).await?.tracks;
-        posters.retain(|track| track.name == POSTER_TRACK);
+        posters.retain(|track| track.is_picture(POSTER_TRACK));
 
-        let wanted = record.files.iter().find(|file| file.track == POSTER_TRACK);
+        let wanted =
+            record.files.iter().find(|file| sidecars::shown_role(file) == Some(POSTER_TRACK));
         let Some(wanted) =
             wanted.filter(|file| !posters.is_empty() && !sidecars::is_among(file, &posters))
         else {

@@ -9,6 +9,7 @@ use vs_core::{
     hash::Hash,
     manifest::{Track, TrackKind},
 };
+use vs_core::{manifest::picture_role, media::details::TrackFlag};
 use vs_library::artwork::Artwork;
 use vs_wire::v1;
 use vsctl_base::context::Context;
@@ -34,12 +35,23 @@ pub async fn read(backup: &Backup, file: &TrackFile) -> Result<v1::Sidecar, Fail
         data,
         language: file.language.clone(),
         details: Some((&file.details).into()),
-        artwork: if is_artwork(file) { file.track.clone() } else { String::new() },
+        artwork: if is_artwork(file) {
+            picture_role(&file.track).to_owned()
+        } else {
+            String::new()
+        },
     })
 }
 
 pub(crate) fn is_artwork(file: &TrackFile) -> bool {
     Artwork::of_track(&file.track).is_some()
+}
+
+/// Returns the role of a picture that is not hidden.
+pub(crate) fn shown_role(file: &TrackFile) -> Option<&str> {
+    let is_shown =
+        file.kind == TrackKind::Poster.as_str() && !file.details.flags.contains(&TrackFlag::Hidden);
+    is_shown.then(|| picture_role(&file.track))
 }
 
 /// Whether one of the tracks has the bytes of this file.
@@ -57,9 +69,11 @@ pub(crate) async fn add_missing(
 ) -> Result<bool, Failure> {
     let video = record.id.to_string();
     let tracks = context.load_manifest(&video).await?.tracks;
+    let tracks_hidden =
+        Vec::from_iter(tracks.iter().filter(|track| track.has_flag(TrackFlag::Hidden)).cloned());
     let is_missing = |file: &TrackFile| {
-        if file.kind == TrackKind::Poster.as_str() {
-            tracks.iter().all(|track| track.name != file.track)
+        if let Some(role) = shown_role(file) {
+            !tracks.iter().any(|track| track.is_picture(role)) && !is_among(file, &tracks_hidden)
         } else {
             !is_among(file, &tracks)
         }

@@ -106,6 +106,10 @@ fn managing() -> Routes {
             .takes::<edit_form::VideoForm>(FORM)
             .gives(HTML)
             .answers(StatusCode::SEE_OTHER, "Redirects to the video"),
+        Route::new("POST /edit/{id}/unhide", UPLOAD, edit::unhide_track)
+            .summary("Show a hidden poster or hidden subtitles again")
+            .takes::<edit::TrackForm>(FORM)
+            .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
         Route::new("POST /edit/{id}/remove", UPLOAD, edit::remove_track)
             .summary("Remove a video's poster or subtitles")
             .takes::<edit::TrackForm>(FORM)

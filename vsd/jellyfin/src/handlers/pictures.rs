@@ -67,7 +67,7 @@ pub(crate) async fn get(request: AppRequest) -> Reply {
         (_, Target::Video(_)) => (PictureRole::Still, None),
         _ => (PictureRole::Still, Some(Artwork::SeriesBackdrop)),
     };
-    let source = match preferred.and_then(|artwork| found.asset.track(artwork.track_name())) {
+    let source = match preferred.and_then(|artwork| found.asset.picture(artwork.track_name())) {
         Some(track) => track,
         None => source_for(&found, role)?,
     };

@@ -5,7 +5,7 @@ use vs_core::{
     error::Failure,
     limit::TITLE_CHARS_MAX,
     manifest::{Track, TrackKind},
-    media::rendition::Rendition,
+    media::{details::TrackFlag, kept_range::KeptRange, rendition::Rendition},
     subtitles::webvtt,
 };
 use vs_library::{
@@ -45,14 +45,21 @@ impl ClipUpload {
     ) -> Result<Self, Failure> {
         let ClipSource { video, asset, media, frames, .. } = uncut;
         let kept = frames.kept();
+        let owners = clipper.uploader.meta().local().view().track_owners(asset)?;
         let mut sidecars = Vec::new();
         for track in &media.tracks {
+            let is_by_person =
+                owners.is_added(&track.name) && !track.has_flag(TrackFlag::Generated);
             if track.kind == TrackKind::Subtitle {
                 let whole = media.read_whole(track).await?;
-                let cut = webvtt::cut(&String::from_utf8_lossy(&whole), kept);
-                sidecars.extend(cut.contains("-->").then(|| as_sidecar(track, cut.into())));
-            } else if track.kind == TrackKind::Poster && asked.replace {
-                sidecars.push(as_sidecar(track, media.read_whole(track).await?.into()));
+                let whole = String::from_utf8_lossy(&whole);
+                if asked.replace {
+                    sidecars.extend(trimmed_subtitles(track, &whole, kept, is_by_person));
+                } else {
+                    sidecars.extend(subtitles_if_any(track, webvtt::cut(&whole, kept)));
+                }
+            } else if track.kind == TrackKind::Poster && asked.replace && is_by_person {
+                sidecars.push(carried_over(track, media.read_whole(track).await?.into()));
             }
         }
 
@@ -95,7 +102,37 @@ impl ClipUpload {
     }
 }
 
-pub(super) fn as_sidecar(track: &Track, data: Vec<u8>) -> v1::Sidecar {
+/// Viewers get only the cues that are wholly in the kept part. If a person's track has others, a hidden track keeps those.
+fn trimmed_subtitles(
+    track: &Track,
+    whole: &str,
+    kept: KeptRange,
+    is_by_person: bool,
+) -> Vec<v1::Sidecar> {
+    let cut = webvtt::cut(whole, kept);
+    if track.has_flag(TrackFlag::Hidden) {
+        return Vec::from_iter(subtitles_if_any(track, cut));
+    }
+
+    let inside = webvtt::cut_strictly(whole, kept);
+    let hidden = (is_by_person && cut != inside).then(|| carried_over(track, cut.into()));
+    subtitles_if_any(track, inside).into_iter().chain(hidden).collect()
+}
+
+fn subtitles_if_any(track: &Track, text: String) -> Option<v1::Sidecar> {
+    text.contains("-->").then(|| as_sidecar(track, text.into()))
+}
+
+/// Returns an added track for other content. It is hidden, unless it is a picture of the whole series.
+pub(super) fn carried_over(track: &Track, data: Vec<u8>) -> v1::Sidecar {
+    let mut track = track.clone();
+    if !Artwork::of_track(&track.name).is_some_and(Artwork::is_of_series) {
+        track.details.flags.insert(TrackFlag::Hidden);
+    }
+    as_sidecar(&track, data)
+}
+
+fn as_sidecar(track: &Track, data: Vec<u8>) -> v1::Sidecar {
     v1::Sidecar {
         data,
         language: track.language.clone().unwrap_or_default(),

@@ -110,6 +110,7 @@ impl Clipper {
             return Err(Failure::new(ErrorCode::Conflict, "the video cannot be cut").because(why));
         }
 
+        let found = if request.replace { found.with_hidden_tracks()? } else { found };
         let media = block_in_place(|| Media::open(&self.library, &self.reader, &found))?;
 
         // In a tag, a guess would pass for a fact.
@@ -153,6 +154,7 @@ impl Clipper {
         let kept = uncut.frames.kept();
         let result = if request.replace {
             clip.uncut = self.take_place_of(call, uncut, new).await?.to_string();
+            clip.warnings.extend(self.notice_of_hidden_tracks(uncut.video.id)?);
             uncut.video.id
         } else {
             update_ages_for_new(self.uploader.meta(), new).await;

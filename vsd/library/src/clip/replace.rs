@@ -8,10 +8,12 @@ use vs_core::{
     id::VideoId,
     limit::TITLE_CHARS_MAX,
     manifest::{Track, TrackKind},
-    media::{captions::is_captions, details::TrackFlag, kept_range::KeptRange},
+    media::{details::TrackFlag, kept_range::KeptRange},
     text::counted,
 };
-use vs_library::{file_names::portable_name, marks::kept_marks, naming::VideoFacts};
+use vs_library::{
+    artwork::Artwork, file_names::portable_name, marks::kept_marks, naming::VideoFacts,
+};
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call, rpc::previous_response};
 use vsd_core_state::{
@@ -22,13 +24,14 @@ use vsd_core_state::{
             AssetRecord, Grant, Reason, Rejection, TokenRecord, VideoRecord,
             age_rating::MinimumAge,
             receipts::{Receipt, Received},
+            track_owners::HiddenTracks,
             uploads::FILE_NAME_CHARS_MAX,
         },
     },
 };
 
 use super::{
-    details::{as_sidecar, keep_date, sizes_of, with_suffix},
+    details::{carried_over, keep_date, sizes_of, with_suffix},
     service::{ClipSource, Clipper},
 };
 use crate::videos::{
@@ -135,8 +138,9 @@ impl Clipper {
         }
 
         call.audit(video.id.to_string());
-        let notices = self.carry_tracks_over(call, &video, &source).await?;
+        let mut notices = self.carry_tracks_over(call, &video, &source).await?;
         let former = self.commit(call, new).await?;
+        notices.extend(self.notice_of_hidden_tracks(video.id)?);
         self.answer(&call.caller, video.id, Some(former), notices).await
     }
 
@@ -191,6 +195,28 @@ impl Clipper {
         })
     }
 
+    /// Names the tracks of a video that are hidden, since they may describe what was removed.
+    pub(super) fn notice_of_hidden_tracks(&self, id: VideoId) -> Result<Option<String>, Failure> {
+        let state = self.uploader.meta().local();
+        let Some(video) = state.view().video(id)? else { return Ok(None) };
+        let tracks = state
+            .view()
+            .asset_of(&video, HiddenTracks::Included)?
+            .map(|asset| asset.tracks)
+            .unwrap_or_default();
+
+        let hidden = tracks.iter().filter(|track| track.has_flag(TrackFlag::Hidden));
+        let names = Vec::from_iter(hidden.map(|track| track.name.as_str()));
+        Ok((!names.is_empty()).then(|| {
+            format!(
+                "hid what may describe the removed content ({}); show it again on the Edit page, or with `vsctl track unhide {} {}`",
+                names.join(", "),
+                id.short(),
+                names[0]
+            )
+        }))
+    }
+
     /// Returns the id of the former content.
     async fn commit(&self, call: &Call, new: ContentReplacement) -> Result<VideoId, Failure> {
         let former = new.former;
@@ -199,46 +225,40 @@ impl Clipper {
         Ok(former)
     }
 
-    /// Adds to a corrected file the pictures, the subtitles and the renditions that were added to the
-    /// video, unless it has brought its own. Returns what the user should know of that.
+    /// Adds to a corrected file the renditions of the video, and as hidden tracks the pictures and the subtitles that people
+    /// have added. Returns what the user should know of that.
     async fn carry_tracks_over(
         &self,
         call: &Call,
         video: &VideoRecord,
         source: &VideoRecord,
     ) -> Result<Vec<String>, Failure> {
-        let found = self.library.local().find_playable(&call.caller, &video.id.to_string())?;
+        let found = self
+            .library
+            .local()
+            .find_playable(&call.caller, &video.id.to_string())?
+            .with_hidden_tracks()?;
         let media = block_in_place(|| Media::open(&self.library, &self.reader, &found))?;
         let new = asset_of(&self.uploader.meta().local().view(), source)?;
+        let owners = self.uploader.meta().local().view().track_owners(&found.asset)?;
+        let is_carried_over = |track: &&Track| {
+            let is_replaced = Artwork::of_track(&track.name)
+                .is_some_and(|it| it.is_of_series() && new.picture(it.track_name()).is_some());
+            owners.is_added(&track.name) && !track.has_flag(TrackFlag::Generated) && !is_replaced
+        };
         let add = async |request| {
             let request = v1::AddTrackRequest { video: source.id.to_string(), ..request };
             self.library.add_track(&call.repeatable(), request).await.map(drop)
         };
 
         let mut notices = Vec::new();
-        let mut subtitles = 0;
-        for track in media.tracks.iter().filter(|track| is_carried_over(track, &new)) {
-            let carried = async {
-                let sidecar = as_sidecar(track, media.read_whole(track).await?.into());
-                add(v1::AddTrackRequest { sidecar: Some(sidecar), ..Default::default() }).await
-            };
-            match carried.await {
-                Ok(()) => subtitles += usize::from(track.kind == TrackKind::Subtitle),
-                Err(why) => notices.push(format!(
-                    "track {} was not copied from the previous file: {why}",
-                    track.name
-                )),
-            }
+        for track in media.tracks.iter().filter(is_carried_over) {
+            // The former content leaves the trash in a few days, so a track that is not copied would be lost.
+            let sidecar = carried_over(track, media.read_whole(track).await?.into());
+            add(v1::AddTrackRequest { sidecar: Some(sidecar), ..Default::default() }).await?;
         }
 
-        if subtitles > 0 {
-            let tracks = counted(subtitles, "subtitle track");
-            notices.push(format!(
-                "kept {tracks} unchanged; check that the timing and text still match"
-            ));
-        }
-        let is_left =
-            |track: &&Track| track.kind == TrackKind::Subtitle && !is_carried_over(track, &new);
+        let is_left = |track: &&Track| track.kind == TrackKind::Subtitle && !is_carried_over(track);
         if let left @ 1.. = media.tracks.iter().filter(is_left).count() {
             notices.push(format!(
                 "did not keep {} from the previous file",
@@ -312,18 +332,4 @@ fn check_has_content(view: &View<'_>, video: &VideoRecord) -> Result<(), Failure
             .because("it is being processed, or its stream has not ended"));
     }
     Ok(())
-}
-
-/// A transcript, closed captions and the subtitles in a file say what that file says, which may be what was corrected.
-fn is_carried_over(track: &Track, new: &AssetRecord) -> bool {
-    match track.kind {
-        TrackKind::Poster => new.track(&track.name).is_none(),
-        _ if is_captions(track) => false,
-        _ => track.may_be_added() && !track.has_flag(TrackFlag::Generated) && !has_subtitles(new),
-    }
-}
-
-/// Closed captions do not count, since their track comes at any time after the upload.
-fn has_subtitles(asset: &AssetRecord) -> bool {
-    asset.tracks.iter().any(|track| track.kind == TrackKind::Subtitle && !is_captions(track))
 }

@@ -61,7 +61,7 @@ pub struct Thumbnails {
 /// The poster or the still that was uploaded, or else the video track to make one of.
 pub fn source_of(found: &PlayableVideo) -> Result<&Track, Failure> {
     let asset = &found.asset;
-    let uploaded = asset.track(POSTER_TRACK).or(asset.track(Artwork::Thumb.track_name()));
+    let uploaded = asset.picture(POSTER_TRACK).or(asset.picture(Artwork::Thumb.track_name()));
     uploaded
         .or(asset.tracks.iter().find(|track| track.kind == TrackKind::Video))
         .ok_or_else(no_picture)
@@ -71,7 +71,7 @@ pub fn source_of(found: &PlayableVideo) -> Result<&Track, Failure> {
 pub fn source_for(found: &PlayableVideo, role: PictureRole) -> Result<&Track, Failure> {
     let asset = &found.asset;
     let names = role.track_names(found.video.naming().kind);
-    let uploaded = names.into_iter().find_map(|name| asset.track(name));
+    let uploaded = names.into_iter().find_map(|name| asset.picture(name));
     let frames = asset.tracks.iter().find(|track| track.kind == TrackKind::Video);
     uploaded.or(frames).map_or_else(|| source_of(found), Ok)
 }

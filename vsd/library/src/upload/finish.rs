@@ -6,11 +6,16 @@ use std::sync::atomic::Ordering::Relaxed;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
+    id::VideoId,
     sync::lock,
+    version::COMMAND_VERSION,
 };
 use vs_wire::v1::{self, SessionState};
 use vsd_base::{boxed, call::Call};
-use vsd_core_media::upload::sidecar::sidecar_tracks;
+use vsd_core_media::{
+    encode::new_track::add_sidecar,
+    upload::sidecar::{Sidecar, sidecar_tracks},
+};
 use vsd_core_state::meta::{Command, table::UploadRecord};
 
 use super::{
@@ -81,8 +86,14 @@ impl Uploader {
         // The sidecars are in the spool before the commit, since any later attempt needs them.
         let sidecars: Vec<_> = request.sidecars.into_iter().map(sidecar_from_wire).collect();
         sidecar_tracks(&sidecars, 0)?;
+        if sidecars.iter().any(Sidecar::is_hidden)
+            && let Some(refusal) = self.meta().local().view().refusal_of_version(COMMAND_VERSION)?
+        {
+            return Err(refusal.into());
+        }
         let spool = self.spool().clone();
-        if let Err(failure) = blocking(move || spool.write_sidecars(upload, &sidecars)).await {
+        let to_spool = sidecars.clone();
+        if let Err(failure) = blocking(move || spool.write_sidecars(upload, &to_spool)).await {
             return Err(self.on_file_not_created(&record, failure).await);
         }
         *lock(&live.received) = Some(received);
@@ -93,9 +104,12 @@ impl Uploader {
         let received = Command::UploadReceived { upload, ballot: record.ballot, sha256, bytes };
         self.meta().propose_for(&call.repeatable(), received).await?.into_result()?;
 
-        let session = self.session(upload).await?;
+        let mut session = self.session(upload).await?;
         if session.is_added {
             update_ages_for_new(self.meta(), record.video).await;
+            let warnings = self.add_to_duplicate(record.video, sidecars).await?;
+            session = self.session(upload).await?;
+            session.warnings.extend(warnings);
         }
         if session.deduplicated || is_over(session.state()) {
             self.discard(upload);
@@ -103,6 +117,24 @@ impl Uploader {
             self.spawn_processing(upload);
         }
         Ok(session)
+    }
+
+    /// Gives its own sidecars to a new video that shares the bytes of another. Returns a warning for each that is not stored.
+    #[boxed]
+    async fn add_to_duplicate(
+        &self,
+        id: VideoId,
+        sidecars: Vec<Sidecar>,
+    ) -> Result<Vec<String>, Failure> {
+        let Some(video) = self.meta().local().view().video(id)? else { return Ok(Vec::new()) };
+
+        let mut warnings = Vec::new();
+        for sidecar in sidecars {
+            if let Err(failure) = add_sidecar(self.host(), video.asset, Some(id), sidecar).await {
+                warnings.push(format!("a subtitle file or a picture was not stored: {failure}"));
+            }
+        }
+        Ok(warnings)
     }
 
     /// Whether an uploader would give a damaged video other content, which other accounts may share.

@@ -44,6 +44,7 @@ use vsd_core_media::{
         warnings::{single_copy_warning, source_warnings},
     },
 };
+use vsd_core_state::meta::table::track_owners::HiddenTracks;
 use vsd_core_state::{
     meta::{
         View,
@@ -510,6 +511,7 @@ fn fill_outcome(
         }
         fill_repair(session, record, &asset, view)?;
 
+        let asset = view.track_owners(&asset)?.project(asset, record.video, HiddenTracks::Included);
         let sidecars = asset
             .tracks
             .iter()

@@ -33,7 +33,7 @@ use vsd_meta::service::StateRead;
 
 use super::{
     audience::audience_of,
-    find::{VideoRef, asset_of, find_video, find_video_among},
+    find::{VideoRef, asset_for, asset_of, find_video, find_video_among},
     lookup::PlayableVideo,
     redundancy::{DAMAGE_ADVICE, PolicyContext, describe_scheme},
     service::Library,
@@ -139,7 +139,8 @@ impl Library {
             video.note = notes.join("; ");
         }
 
-        let (hidden, shown): (Vec<_>, Vec<_>) = asset
+        let of_caller = asset_for(&view, caller, &record)?;
+        let (hidden, shown): (Vec<_>, Vec<_>) = of_caller
             .tracks
             .iter()
             .filter(|track| !track.is_draft())

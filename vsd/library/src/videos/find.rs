@@ -12,7 +12,7 @@ use vsd_core_state::{
     access::{caller::Caller, routes::Need, visibility::Visibility},
     meta::{
         VideoMatch, View,
-        table::{AssetRecord, ChannelRecord, Scope, VideoRecord},
+        table::{AssetRecord, ChannelRecord, Scope, VideoRecord, track_owners::HiddenTracks},
     },
 };
 
@@ -145,8 +145,8 @@ pub(super) fn check_may_change(caller: &Caller, video: &VideoRecord) -> Result<(
     Ok(())
 }
 
-/// Finds a video whose tracks or redundancy are to change. Videos of the same file share those, so
-/// the caller must be allowed to see and change all of them.
+/// Finds a video whose redundancy, or a track of whose file, is to change. Videos of the same file share
+/// those, so the caller must be allowed to see and change all of them.
 pub(super) fn find_own_content(
     view: &View<'_>,
     caller: &Caller,
@@ -226,9 +226,56 @@ pub fn may_read_asset(view: &View<'_>, caller: &Caller, asset: AssetId) -> Resul
     Ok(view.videos_of(asset, PAGE_ITEMS_MAX)?.iter().any(|video| visibility.sees(video)))
 }
 
-/// The content of a video. Every video has one, so its absence is a bug.
+/// The content of a video, with the tracks that its viewers get.
 pub fn asset_of(view: &View<'_>, video: &VideoRecord) -> Result<AssetRecord, Failure> {
-    view.asset(video.asset)?.ok_or_else(|| {
+    asset_with(view, video, HiddenTracks::LeftOut)
+}
+
+/// The content of a video, with the tracks that this caller gets.
+pub(super) fn asset_for(
+    view: &View<'_>,
+    caller: &Caller,
+    video: &VideoRecord,
+) -> Result<AssetRecord, Failure> {
+    let hidden = if caller.may_change(&video.access) {
+        HiddenTracks::Included
+    } else {
+        HiddenTracks::LeftOut
+    };
+    asset_with(view, video, hidden)
+}
+
+/// Every video has an asset, so its absence is a bug.
+pub(super) fn asset_with(
+    view: &View<'_>,
+    video: &VideoRecord,
+    hidden: HiddenTracks,
+) -> Result<AssetRecord, Failure> {
+    view.asset_of(video, hidden)?.ok_or_else(|| {
         Failure::new(ErrorCode::Internal, format!("video {} has no asset", video.id))
     })
+}
+
+/// Whether a caller gets this track with a video that it sees.
+pub(super) fn may_read_track(
+    view: &View<'_>,
+    caller: &Caller,
+    asset: AssetId,
+    track: &str,
+) -> Result<bool, Failure> {
+    if caller.has(Scope::Operate) {
+        return Ok(true);
+    }
+    let Some(record) = view.asset(asset)? else { return Ok(false) };
+    if !view.track_owners(&record)?.is_added(track) {
+        return may_read_asset(view, caller, asset);
+    }
+
+    let visibility = Visibility::new(view, caller)?;
+    for video in view.videos_of(asset, PAGE_ITEMS_MAX)? {
+        if visibility.sees(&video) && asset_for(view, caller, &video)?.track(track).is_some() {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }

@@ -8,12 +8,14 @@ use vsd_base::boxed;
 use vsd_core_media::packaging::presentation::Presentation;
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
-    meta::table::{AssetRecord, SettingName, VideoRecord},
+    meta::table::{AssetRecord, SettingName, VideoRecord, track_owners::HiddenTracks},
 };
 use vsd_meta::service::StateRead;
 
 use super::{
-    find::{VideoRef, asset_of, check_may_change, find_own_video, find_playable, find_video},
+    find::{
+        VideoRef, asset_of, asset_with, check_may_change, find_own_video, find_playable, find_video,
+    },
     reader::OpenVideo,
     service::Library,
 };
@@ -117,6 +119,12 @@ impl LibraryState {
 }
 
 impl PlayableVideo {
+    /// Adds the hidden tracks, for a caller that may change the video.
+    pub fn with_hidden_tracks(self) -> Result<Self, Failure> {
+        let asset = asset_with(&self.state.view(), &self.video, HiddenTracks::Included)?;
+        Ok(Self { asset, ..self })
+    }
+
     pub fn may_be_changed_by(&self, caller: &Caller) -> bool {
         check_may_change(caller, &self.video).is_ok()
     }

@@ -18,12 +18,15 @@ use vs_wire::{
 use vsd_base::boxed;
 use vsd_core_state::{
     access::caller::Caller,
-    meta::{View, table::VideoRecord},
+    meta::{
+        View,
+        table::{AssetRecord, VideoRecord},
+    },
 };
 
 use super::{
     describe::marks_to_wire,
-    find::may_read_asset,
+    find::{asset_for, may_read_asset, may_read_track},
     service::Library,
     tracks::not_indexed,
     watching::{languages_in, skips_in},
@@ -52,7 +55,18 @@ impl Library {
         caller: &Caller,
         record: &VideoRecord,
     ) -> Result<v1::Manifest, Failure> {
-        let (video, asset) =
+        self.manifest_with(view, caller, record, &asset_for(view, caller, record)?)
+    }
+
+    /// Builds the manifest of a video with the tracks of `asset`.
+    pub(super) fn manifest_with(
+        &self,
+        view: &View<'_>,
+        caller: &Caller,
+        record: &VideoRecord,
+        asset: &AssetRecord,
+    ) -> Result<v1::Manifest, Failure> {
+        let (video, _) =
             self.describe_fully(view, record, &self.describe_context(view, caller)?)?;
         let layouts = self.meta.layouts().for_reader(view, asset.placement_epoch)?;
 
@@ -65,7 +79,7 @@ impl Library {
             .iter()
             .filter(|track| track.kind == TrackKind::Hidden && !track.is_draft());
         let pictures = asset.tracks.iter().filter(|track| track.kind == TrackKind::Poster);
-        let artwork = pictures.filter(|track| track.name != POSTER_TRACK);
+        let artwork = pictures.filter(|track| !track.is_picture(POSTER_TRACK));
 
         let tracks = Vec::from_iter(tracks);
         let (growing, tracks) =
@@ -91,7 +105,7 @@ impl Library {
             tracks: tracks.into_iter().map(Into::into).collect(),
             growing: growing.into_iter().map(Into::into).collect(),
             last_parts,
-            poster: asset.track(POSTER_TRACK).map(Into::into),
+            poster: asset.picture(POSTER_TRACK).map(Into::into),
             artwork: artwork.map(Into::into).collect(),
             hidden: hidden.map(Into::into).collect(),
             chapters: record.chapters(asset.chapters()).iter().map(Into::into).collect(),
@@ -100,7 +114,7 @@ impl Library {
             video: Some(video),
             age_ms: None,
             languages: languages_in(view, caller)?.map(Into::into),
-            marks: marks_to_wire(record, &asset),
+            marks: marks_to_wire(record, asset),
             skips: skips_in(view, caller)?.map(Into::into),
         })
     }
@@ -171,7 +185,7 @@ fn part_in(
     request: &v1::GetPartRequest,
 ) -> Result<Option<Vec<u8>>, Failure> {
     let asset = AssetId(request.asset);
-    if !may_read_asset(view, caller, asset)? {
+    if !may_read_track(view, caller, asset, &request.track)? {
         return Ok(None);
     }
 

@@ -116,7 +116,7 @@ impl Library {
         video: &VideoRecord,
         asset: &AssetRecord,
     ) -> Result<OpenVideo, Failure> {
-        let manifest = self.manifest_of(view, &Caller::Unauthenticated, video)?;
+        let manifest = self.manifest_with(view, &Caller::Unauthenticated, video, asset)?;
         let manifest =
             VideoManifest::from_wire(manifest, Arc::new(self.clone()), MANIFEST_TIMEOUT)?;
 

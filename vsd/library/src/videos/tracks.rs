@@ -4,9 +4,13 @@ use bytes::Bytes;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
-    manifest::{POSTER_TRACK, Track},
+    id::VideoId,
+    manifest::{POSTER_TRACK, Track, picture_role},
     media::{
-        details::TrackDetails, picture::poster_codec, rendition::Rendition, transcript::Transcript,
+        details::{TrackDetails, TrackFlag},
+        picture::poster_codec,
+        rendition::Rendition,
+        transcript::Transcript,
     },
     text::sanitize,
 };
@@ -23,14 +27,17 @@ use vsd_core_media::{
 use vsd_core_state::{
     access::caller::Caller,
     meta::{
-        Command, View,
-        table::{AssetRecord, IngestStatus, Response, Role},
+        Command, LibraryCommand, View,
+        table::{
+            AssetRecord, IngestStatus, Reason, Rejection, Response, Role,
+            track_owners::{HiddenTracks, TrackOwners},
+        },
     },
 };
 use vsd_meta::service::cluster_view::addrs_with_role;
 
 use super::{
-    find::{asset_of, find_own_content},
+    find::{find_own_content, find_own_video},
     service::Library,
 };
 use crate::upload::sidecar::sidecar_from_wire;
@@ -44,25 +51,32 @@ impl Library {
         request: v1::AddTrackRequest,
     ) -> Result<v1::AddTrackResponse, Failure> {
         let state = self.meta.read().await?;
-        let asset = ready_asset(&state.view(), &call.caller, &request.video)?;
+        let target = Target::find(&state.view(), &call.caller, &request.video)?;
 
+        if !request.unhide.is_empty() {
+            self.unhide(call, &target, &request.unhide, request.dry_run).await?;
+            return Ok(v1::AddTrackResponse { tracks: vec![request.unhide], ..Default::default() });
+        }
+
+        let asset = &target.shown;
         if let Some(sent) = request.sidecar {
             let sidecar = sidecar_from_wire(sent);
             let tracks =
-                self.add_sidecar(call, &asset, sidecar, &request.video, request.dry_run).await?;
+                self.add_sidecar(call, &target, sidecar, &request.video, request.dry_run).await?;
 
             let state = self.meta.local();
             let mut warnings = Vec::new();
             if !tracks.is_empty() && !request.dry_run {
-                warnings.extend(single_copy_warning(&state.view(), &asset)?);
+                warnings.extend(single_copy_warning(&state.view(), asset)?);
             }
             return Ok(v1::AddTrackResponse { tracks, job: None, warnings });
         }
 
-        let presentation = Presentation::load(&state.view(), &asset)?.ok_or_else(not_indexed)?;
+        let presentation = Presentation::load(&state.view(), asset)?.ok_or_else(not_indexed)?;
         let tracks = if Transcript::is_named(&request.renditions) {
-            Vec::from_iter(self.missing_transcript(&asset, &request.renditions)?)
+            Vec::from_iter(self.missing_transcript(asset, &request.renditions)?)
         } else {
+            find_own_content(&state.view(), &call.caller, &request.video)?;
             // Those that have failed are tried again.
             let mut wanted = Rendition::parse_list(&request.renditions)?;
             let failed = asset.renditions.iter().filter(|(_, record)| record.failure.is_some());
@@ -79,6 +93,18 @@ impl Library {
 
         self.check_worker()?;
 
+        // Another video of the file may have the transcript already.
+        if let Some(video) = target.owner
+            && Transcript::is_named(&request.renditions)
+        {
+            let own =
+                LibraryCommand::TrackOwnerSet { video, track: tracks[0].clone(), is_owner: true };
+            self.meta.change(&call.repeatable(), own, false).await?;
+            if target.whole.track(&tracks[0]).is_some() {
+                return Ok(v1::AddTrackResponse { tracks, ..Default::default() });
+            }
+        }
+
         let command = Command::EncodeRequest {
             asset: asset.id,
             renditions: tracks.clone(),
@@ -92,19 +118,25 @@ impl Library {
     async fn add_sidecar(
         &self,
         call: &Call,
-        asset: &AssetRecord,
+        target: &Target,
         sidecar: Sidecar,
         video: &str,
         dry_run: bool,
     ) -> Result<Vec<String>, Failure> {
+        let asset = &target.shown;
         // This also covers a repeated call. One picture may be both a poster and a season's poster.
         let sha256 = Hash::of(&sidecar.data);
         let picture = sidecar.picture_name();
-        let is_same =
-            |track: &&Track| track.sha256 == sha256 && picture.is_none_or(|it| it == track.name);
+        let is_same = |track: &&Track| {
+            track.sha256 == sha256 && picture.is_none_or(|it| it == picture_role(&track.name))
+        };
         if let Some(known) = asset.tracks.iter().find(is_same) {
             // An earlier release has stored it without the flags and the region in its name.
-            if known.details.is_empty() && !sidecar.details.is_empty() && !dry_run {
+            if known.details.is_empty()
+                && !sidecar.details.is_empty()
+                && !sidecar.is_hidden()
+                && !dry_run
+            {
                 check_no_worker_writes(asset)?;
                 call.audit(format!("{} {}", asset.id, known.name));
                 let describe = Command::TrackDescribe {
@@ -117,23 +149,53 @@ impl Library {
             return Ok(Vec::new());
         }
 
-        let name = sidecar_track(asset, &sidecar)?.name;
-        if asset.track(&name).is_some() {
-            let hint = format!("remove it first: `vsctl track rm {video} {name}`");
-            return Err(Failure::new(
-                ErrorCode::Conflict,
-                format!("the video already has a {name}"),
-            )
-            .because("it can have only one, so the old one has to be removed first")
-            .hint(hint));
+        if let Some(role) = picture
+            && !sidecar.is_hidden()
+            && let Some(old) = asset.picture(role)
+            && !target.is_of_shared_file(&old.name)
+        {
+            return Err(already_has(old, video));
         }
+        let name =
+            sidecar_track(&self.meta.local().view(), &target.whole, target.owner, &sidecar)?.name;
 
         check_no_worker_writes(asset)?;
         if !dry_run {
             call.audit(format!("{} {name}", asset.id));
-            Box::pin(add_sidecar(&*self.host, asset.id, sidecar)).await?;
+            Box::pin(add_sidecar(&*self.host, asset.id, target.owner, sidecar)).await?;
         }
         Ok(vec![name])
+    }
+
+    /// Lets viewers get a hidden track again.
+    async fn unhide(
+        &self,
+        call: &Call,
+        target: &Target,
+        name: &str,
+        dry_run: bool,
+    ) -> Result<(), Failure> {
+        let asset = &target.shown;
+        let track = asset
+            .track(name)
+            .ok_or_else(|| Rejection::from(Reason::NoTrack { track: name.to_owned() }))?;
+
+        let mut details = track.details.clone();
+        if !details.flags.remove(&TrackFlag::Hidden) {
+            return Ok(());
+        }
+        if let Some(old) =
+            asset.picture(picture_role(name)).filter(|old| target.owners.is_added(&old.name))
+        {
+            return Err(already_has(old, &target.video.to_string()));
+        }
+        check_no_worker_writes(asset)?;
+
+        if !dry_run {
+            call.audit(format!("{} {name} unhide", target.video));
+        }
+        let describe = Command::TrackDescribe { asset: asset.id, track: name.to_owned(), details };
+        self.meta.change(call, describe, dry_run).await.map(drop)
     }
 
     /// Makes a picture the poster of a video, in place of the one that it has.
@@ -145,7 +207,7 @@ impl Library {
         picture: Bytes,
     ) -> Result<(), Failure> {
         let state = self.meta.read().await?;
-        let asset = ready_asset(&state.view(), &call.caller, video)?;
+        let Target { shown: asset, owner, .. } = Target::find(&state.view(), &call.caller, video)?;
         if poster_codec(&picture).is_none() {
             return Err(Failure::new(ErrorCode::Invalid, "the poster must be JPEG, PNG or WebP")
                 .hint("send the raw image as the request body, not as a form"));
@@ -155,7 +217,7 @@ impl Library {
                 .hint("send the whole file"));
         }
 
-        if asset.track(POSTER_TRACK).is_some_and(|old| old.sha256 == Hash::of(&picture)) {
+        if asset.picture(POSTER_TRACK).is_some_and(|old| old.sha256 == Hash::of(&picture)) {
             return Ok(());
         }
         check_no_worker_writes(&asset)?;
@@ -167,7 +229,7 @@ impl Library {
             details: TrackDetails::default(),
             artwork: None,
         };
-        Box::pin(add_sidecar(&*self.host, asset.id, poster)).await
+        Box::pin(add_sidecar(&*self.host, asset.id, owner, poster)).await
     }
 
     /// Opens a job that makes the tracks of a video anew from its original.
@@ -230,10 +292,10 @@ impl Library {
         let answer = if let Some(previous) = previous {
             previous
         } else {
-            let asset = ready_asset(&state.view(), &call.caller, &request.video)?;
-            check_no_worker_writes(&asset)?;
-            hidden = asset.is_source(&request.track);
-            let command = Command::TrackRemove { asset: asset.id, track: request.track };
+            let target = Target::find(&state.view(), &call.caller, &request.video)?;
+            check_no_worker_writes(&target.whole)?;
+            hidden = target.whole.is_source(&request.track);
+            let command = target.removal(&state.view(), &call.caller, request.track)?;
             if request.dry_run {
                 self.meta.dry_run(command).await?
             } else {
@@ -250,14 +312,77 @@ fn job_id(response: &Response) -> Option<u64> {
     if let Response::Job { id, .. } = response { Some(id.0) } else { None }
 }
 
-fn ready_asset(view: &View<'_>, caller: &Caller, name: &str) -> Result<AssetRecord, Failure> {
-    let video = find_own_content(view, caller, name)?;
-    let asset = asset_of(view, &video)?;
-    if asset.status != IngestStatus::Ready || video.trashed.is_some() {
-        return Err(Failure::new(ErrorCode::Conflict, "the video is not ready")
-            .hint(format!("vsctl show {}", video.id)));
+/// A video whose tracks are to change.
+struct Target {
+    video: VideoId,
+    /// The video that new tracks belong to. Until the upgrade is finished there is none, and they belong to the file.
+    owner: Option<VideoId>,
+    /// Its asset with the tracks of all videos, and with only those of this one.
+    whole: AssetRecord,
+    shown: AssetRecord,
+    owners: TrackOwners,
+    is_shared: bool,
+}
+
+impl Target {
+    fn find(view: &View<'_>, caller: &Caller, name: &str) -> Result<Self, Failure> {
+        let has_owners = view.upgrade()?.is_current();
+        let video = if has_owners {
+            find_own_video(view, caller, name)?
+        } else {
+            find_own_content(view, caller, name)?
+        };
+
+        let whole = view
+            .asset(video.asset)?
+            .filter(|asset| asset.status == IngestStatus::Ready && video.trashed.is_none());
+        let Some(whole) = whole else {
+            return Err(Failure::new(ErrorCode::Conflict, "the video is not ready")
+                .hint(format!("vsctl show {}", video.id)));
+        };
+
+        let owners = view.track_owners(&whole)?;
+        Ok(Self {
+            video: video.id,
+            owner: has_owners.then_some(video.id),
+            shown: owners.project(whole.clone(), video.id, HiddenTracks::Included),
+            is_shared: view.videos_of(whole.id, 2)?.len() > 1,
+            whole,
+            owners,
+        })
     }
-    Ok(asset)
+
+    /// Whether a track was made from a file that other videos have too. Such a picture stays beside the video's own.
+    fn is_of_shared_file(&self, track: &str) -> bool {
+        self.owner.is_some() && self.is_shared && !self.owners.is_added(track)
+    }
+
+    /// Returns the command that removes a track. A picture may be named by its role.
+    fn removal(&self, view: &View<'_>, caller: &Caller, name: String) -> Result<Command, Failure> {
+        let track = match self.shown.track(&name).or(self.shown.picture(&name)) {
+            Some(track) => track.name.clone(),
+            None if self.whole.track(&name).is_some() => {
+                return Err(Rejection::from(Reason::NoTrack { track: name }).into());
+            }
+            None => name,
+        };
+
+        if !self.owners.is_added(&track) {
+            find_own_content(view, caller, &self.video.to_string())?;
+        } else if let Some(video) = self.owner
+            && !self.owners.is_only_own(video, &track)
+        {
+            return Ok(LibraryCommand::TrackOwnerSet { video, track, is_owner: false }.into());
+        }
+        Ok(Command::TrackRemove { asset: self.whole.id, track })
+    }
+}
+
+fn already_has(picture: &Track, video: &str) -> Failure {
+    let role = picture_role(&picture.name);
+    Failure::new(ErrorCode::Conflict, format!("the video already has a {role}"))
+        .because("it can have only one, so the old one has to be removed first")
+        .hint(format!("remove it first: `vsctl track rm {video} {role}`"))
 }
 
 fn check_no_worker_writes(asset: &AssetRecord) -> Result<(), Failure> {

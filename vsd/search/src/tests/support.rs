@@ -153,6 +153,7 @@ impl TempSearch {
                 source: Some(source),
                 failure: None,
                 cause: None,
+                sidecars: Vec::new(),
             },
         ] {
             self.propose(command).await;

@@ -24,6 +24,7 @@ use vs_export::{
 use vs_library::{file_names::paths_beside, folder::FOLDER_TAG};
 use vs_wire::v1;
 use vsd_core_engine::storage::salvage::SalvageIndex;
+use vsd_core_state::meta::table::track_owners::HiddenTracks;
 use vsd_core_state::meta::{
     TableError, View,
     table::{AssetRecord, IngestStatus},
@@ -96,7 +97,9 @@ impl<'a> VideoWriter<'a> {
         self.faults.clear();
         self.report.show_activity(&video.record.naming().title);
 
-        let Some(asset) = &view.asset(video.record.asset)? else { return Ok(Outcome::Skipped) };
+        let Some(asset) = &view.asset_of(&video.record, HiddenTracks::Included)? else {
+            return Ok(Outcome::Skipped);
+        };
         let reader = match AssetReader::new(asset, view, self.chunks) {
             Ok(reader) => reader,
             Err(error) => return Ok(Outcome::Incomplete(vec![error.to_string()])),

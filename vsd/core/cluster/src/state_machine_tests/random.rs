@@ -258,7 +258,15 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
             let tracks = if failure { vec![] } else { vec![track()] };
             let source = Some(SourceInfo::default());
             let failure = failure.then(|| "no".to_owned());
-            Command::Commit { upload: upload_id(n), ballot, tracks, source, failure, cause: None }
+            Command::Commit {
+                upload: upload_id(n),
+                ballot,
+                tracks,
+                source,
+                failure,
+                cause: None,
+                sidecars: Vec::new(),
+            }
         }
         Act::Take { n } => Command::UploadTakeOver { upload: upload_id(n), node: NodeId(1) },
         Act::Renew { n, behind } => {

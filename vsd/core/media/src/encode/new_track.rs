@@ -17,15 +17,16 @@ use futures::{
 };
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::{AssetId, JobId},
+    id::{AssetId, JobId, VideoId},
     manifest::Track,
+    media::details::TrackFlag,
 };
 use vsd_core_cluster::cluster::{
     MetaState, NodeHost, Unavailable,
     write::{with_retries, writable_scheme},
 };
 use vsd_core_state::meta::{
-    Command,
+    Command, View,
     table::{AssetRecord, Response},
 };
 
@@ -65,6 +66,8 @@ pub(crate) struct NewTrack<'a, N: NodeHost> {
     /// The progress of the job: the bytes of its sources that are read, and all of them.
     pub(crate) bytes_done: Arc<AtomicU64>,
     pub(crate) bytes_total: AtomicU64,
+    /// The video that somebody adds the track to. Without one, all videos of the asset get it.
+    video: Option<VideoId>,
 }
 
 impl<'a, N: NodeHost> NewTrack<'a, N> {
@@ -93,7 +96,7 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
         let scheme = writable_scheme(node, &state.view(), scheme, &layout)?;
         let target = WriteTarget { asset: id, version, ballot, scheme, layout };
         let writer = TrackWriter::new(host, target, ReplicaCheck::Sha256);
-        Ok(Self { asset, writer, bytes_done: Arc::default(), bytes_total: 0.into() })
+        Ok(Self { asset, writer, bytes_done: Arc::default(), bytes_total: 0.into(), video: None })
     }
 
     /// The tracks that the new one can be made of.
@@ -137,7 +140,7 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
         let track = Box::new(self.while_leased(writing).await?);
         let asset = self.writer.target.asset;
         let version = self.writer.target.version;
-        self.propose(Command::TrackCommit { asset, version, track }).await
+        self.propose(Command::TrackCommit { asset, version, track, video: self.video }).await
     }
 
     /// Keeps the lease until `work` is done. Fails with `Fenced` once the version is dropped.
@@ -190,13 +193,32 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
     }
 }
 
-/// The empty track that a sidecar becomes in this asset.
+/// The empty track that a sidecar becomes in this asset. A picture takes the name of the one that it replaces, unless
+/// another video than `video` has that too.
 ///
 /// # Errors
 /// When it is neither subtitles nor a poster.
-pub fn sidecar_track(asset: &AssetRecord, sidecar: &Sidecar) -> Result<Track, Failure> {
-    let mut tracks = sidecar_tracks(std::slice::from_ref(sidecar), next_subtitle_number(asset))?;
-    Ok(tracks.remove(0))
+pub fn sidecar_track(
+    view: &View<'_>,
+    asset: &AssetRecord,
+    video: Option<VideoId>,
+    sidecar: &Sidecar,
+) -> Result<Track, Failure> {
+    let mut track =
+        sidecar_tracks(std::slice::from_ref(sidecar), next_subtitle_number(asset))?.remove(0);
+    let Some(video) = video else { return Ok(track) };
+
+    let owners = view.track_owners(asset).map_err(Unavailable::from)?;
+    let is_shared = view.videos_of(asset.id, 2).map_err(Unavailable::from)?.len() > 1;
+    let is_replaced = |old: &Track| {
+        let is_only_own =
+            owners.is_only_own(video, &old.name) || !(is_shared || owners.is_added(&old.name));
+        is_only_own && !sidecar.is_hidden() && !old.has_flag(TrackFlag::Hidden)
+    };
+    track.name = sidecar
+        .free_picture_name(|name| asset.track(name).is_none_or(is_replaced))
+        .unwrap_or(track.name);
+    Ok(track)
 }
 
 /// Subtitles are named `s0`, `s1` and so on. New ones get the number after the highest.
@@ -206,20 +228,21 @@ pub(super) fn next_subtitle_number(asset: &AssetRecord) -> usize {
     numbers.max().map_or(0, |last| last + 1)
 }
 
-/// Adds subtitles or a poster.
+/// Adds subtitles or a poster, to one video or to all of the asset.
 ///
 /// # Errors
 /// When the file is neither, the asset is being changed, or the chunks cannot be stored.
 pub async fn add_sidecar(
     node: &impl NodeHost,
     asset: AssetId,
+    video: Option<VideoId>,
     sidecar: Sidecar,
 ) -> Result<(), Failure> {
     let host = OneTrack(node);
-    let new = NewTrack::begin(&host, asset, None).await?;
+    let new = NewTrack { video, ..NewTrack::begin(&host, asset, None).await? };
 
     let writing = async {
-        let track = sidecar_track(&new.asset, &sidecar)?;
+        let track = sidecar_track(&node.local_state().view(), &new.asset, video, &sidecar)?;
         let whole = ChunkedSegment::untimed(new.writer.chunks(sidecar.data));
         new.writer.write(track, stream::iter([whole]), |_, _| {}).await
     };

@@ -64,7 +64,9 @@ fn language_set(kind: &str, format: &str, role: &str, track: &Track, label: &str
         (TrackFlag::HearingImpaired, _) => Some("enhanced-audio-intelligibility"),
         (TrackFlag::Commentary, _) => Some("commentary"),
         (TrackFlag::AudioDescription, _) => Some("description"),
-        (TrackFlag::Default | TrackFlag::Forced | TrackFlag::Generated, _) => None,
+        (TrackFlag::Default | TrackFlag::Forced | TrackFlag::Generated | TrackFlag::Hidden, _) => {
+            None
+        }
     };
     let roles: String = std::iter::once(role)
         .chain(track.details.flags.iter().filter_map(role_of))

@@ -391,7 +391,9 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         };
         let mut plan = match probed {
             Ok(plan) => plan,
-            Err(why) if self.is_stored() => return self.commit(Vec::new(), None, Some(why)).await,
+            Err(why) if self.is_stored() => {
+                return self.commit(Vec::new(), &[], None, Some(why)).await;
+            }
             Err(why) if self.keeps_unprobed(&why) => return self.keep_unplayable(why).await,
             Err(why) => return Err(AttemptError::Rejected(rejected_as(why))),
         };
@@ -526,7 +528,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         };
         let sidecars = unless_cancelled(self.host, self.store_sidecars(&[])).await??;
         self.list_with_original(source, &sidecars).await?;
-        self.commit(Vec::new(), None, Some(why)).await
+        self.commit(Vec::new(), &[], None, Some(why)).await
     }
 
     /// The tracks of the subtitles and the poster that came with the file. An earlier attempt may
@@ -674,13 +676,15 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let source = conversion.describe_source();
         if conversion.has_main_track() {
             self.store_indexes(conversion).await?;
-            return self.commit(conversion.tracks_with(sidecars), Some(source), None).await;
+            return self
+                .commit(conversion.tracks_with(sidecars), sidecars, Some(source), None)
+                .await;
         }
 
         // Nothing can be played. The upload ends with only its original, or fails without one.
         let why = conversion.why_lost();
         if self.record.options.keep_original {
-            self.commit(Vec::new(), Some(source), Some(why)).await
+            self.commit(Vec::new(), &[], Some(source), Some(why)).await
         } else {
             Err(AttemptError::Rejected(rejected_as(why)))
         }
@@ -716,6 +720,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             source: conversion.describe_source(),
             original: Box::new(original),
             tracks,
+            sidecars: names_of(sidecars),
         });
         self.propose_together(commands).await.map(drop)
     }
@@ -724,6 +729,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
     async fn commit(
         &self,
         tracks: Vec<Track>,
+        sidecars: &[Track],
         source: Option<SourceInfo>,
         failure: Option<Unplayable>,
     ) -> Result<(), AttemptError> {
@@ -732,9 +738,17 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let upload = self.record.id;
         let ballot = self.ballot();
         self.host.review_audience().await?;
-        self.propose(Command::Commit { upload, ballot, tracks, source, failure, cause })
-            .await
-            .map(drop)
+        self.propose(Command::Commit {
+            upload,
+            ballot,
+            tracks,
+            source,
+            failure,
+            cause,
+            sidecars: names_of(sidecars),
+        })
+        .await
+        .map(drop)
     }
 
     /// Ends the upload as failed.
@@ -751,7 +765,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let reason = text_of(&failure);
         match self.reject(failure).await {
             Err(AttemptError::NotOurs) => {
-                self.commit(Vec::new(), None, Some(Unplayable::without_room(&reason))).await
+                self.commit(Vec::new(), &[], None, Some(Unplayable::without_room(&reason))).await
             }
             ended => ended,
         }
@@ -782,4 +796,8 @@ fn text_of(failure: &Failure) -> String {
 
 fn internal(what: impl Into<String>) -> Failure {
     Failure::new(ErrorCode::Internal, what.into())
+}
+
+fn names_of(tracks: &[Track]) -> Vec<String> {
+    tracks.iter().map(|track| track.name.clone()).collect()
 }

@@ -62,6 +62,8 @@ pub(super) enum Rule {
     StoppedLinks,
     /// An upload brings a trashed video back as a private one, purged files are remembered, and a private mark needs no accounts.
     ClosedRepeats,
+    /// Added tracks belong to videos, and not to their asset.
+    TrackOwners,
 }
 
 impl Rule {
@@ -84,7 +86,11 @@ impl Rule {
             Self::Playlists => 21,
             Self::AcceptedSizes | Self::SettledDraftJobs | Self::LastingBreaks => 24,
             Self::ReplicatedParts | Self::RecoveryNotes => 25,
-            Self::FailureCauses | Self::Stamps | Self::StoppedLinks | Self::ClosedRepeats => 26,
+            Self::FailureCauses
+            | Self::Stamps
+            | Self::StoppedLinks
+            | Self::ClosedRepeats
+            | Self::TrackOwners => 26,
         }
     }
 

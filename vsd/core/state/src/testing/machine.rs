@@ -439,6 +439,7 @@ pub fn commit(n: u8, tracks: Vec<Track>, ballot: Ballot) -> Command {
         source: None,
         failure: None,
         cause: None,
+        sidecars: Vec::new(),
     }
 }
 

@@ -87,7 +87,7 @@ pub(super) fn put_and_commit(
 
     let put = Command::PartPut { asset, version, ballot, part: part.encode().0 };
     let track = Box::new(track_of(name, ballot, &[part], content));
-    [put, Command::TrackCommit { asset, version, track }]
+    [put, Command::TrackCommit { asset, version, track, video: None }]
 }
 
 /// Part, index and commit of a track. From content 2 on, a replica is on the handoff node n4.

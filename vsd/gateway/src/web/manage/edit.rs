@@ -10,7 +10,8 @@ use serde::Deserialize;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::VideoId,
-    manifest::{POSTER_TRACK, TrackKind},
+    manifest::{POSTER_TRACK, TrackKind, picture_role},
+    media::details::TrackFlag,
     media::menu::labels,
     text::counted,
 };
@@ -261,7 +262,7 @@ pub(crate) async fn remove_track(
     if !confirmed {
         let title = match Artwork::of_track(&track) {
             Some(_) => "Remove this image?",
-            None if track == POSTER_TRACK => "Remove the poster?",
+            None if picture_role(&track) == POSTER_TRACK => "Remove the poster?",
             None => "Remove these subtitles?",
         };
         let consequence = "you will need the original file to add it again";
@@ -274,6 +275,19 @@ pub(crate) async fn remove_track(
         .remove_track(&call, v1::RemoveTrackRequest { video, track, dry_run: false })
         .await?;
     Ok(Redirect::to(back).into_response())
+}
+
+pub(crate) async fn unhide_track(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Fields(form): Fields<TrackForm>,
+) -> Reply {
+    let video = own_video(&gateway, &call, &name).await?.id;
+    let back = format!("/edit/{video}#files");
+    let request = v1::AddTrackRequest { video, unhide: form.track, ..Default::default() };
+    gateway.library().add_track(&call, request).await?;
+    Ok(Redirect::to(&back).into_response())
 }
 
 fn show(call: &Call, content: Markup) -> Response {
@@ -355,7 +369,13 @@ fn picture_label(track: &str) -> &'static str {
 }
 
 fn files(gateway: &Gateway, call: &Call, id: VideoId) -> Result<Markup, Failure> {
-    let tracks = gateway.library().local().find_playable(&call.caller, id)?.asset.tracks;
+    let tracks = gateway
+        .library()
+        .local()
+        .find_playable(&call.caller, id)?
+        .with_hidden_tracks()?
+        .asset
+        .tracks;
     let of_kind = |kind| tracks.iter().filter(move |track| track.kind == kind);
     let posters =
         of_kind(TrackKind::Poster).map(|track| (track, picture_label(&track.name).to_owned()));
@@ -368,6 +388,10 @@ fn files(gateway: &Gateway, call: &Call, id: VideoId) -> Result<Markup, Failure>
             @for (track, label) in posters.chain(subtitles) {
                 li {
                     span { (label) }
+                    @if track.has_flag(TrackFlag::Hidden) {
+                        span.muted { "Hidden, since it may describe removed content" }
+                        button name="track" value=(track.name) formaction={ "/edit/" (id) "/unhide" } { "Show again" }
+                    }
                     button name="track" value=(track.name) aria-label={ "Remove " (label) } {
                         "Remove"
                     }
@@ -381,7 +405,7 @@ fn files(gateway: &Gateway, call: &Call, id: VideoId) -> Result<Markup, Failure>
             }
             p.muted {
                 "The subtitle language is taken from the file name, as in holiday.de.srt."
-                @if tracks.iter().any(|track| track.name == POSTER_TRACK) {
+                @if tracks.iter().any(|track| track.is_picture(POSTER_TRACK)) {
                     " To change the poster, remove it first."
                 }
             }

@@ -126,6 +126,7 @@ fn live(sim: &mut TestMeta, history: &History) -> AssetId {
         source: Some(source),
         failure,
         cause: None,
+        sidecars: Vec::new(),
     });
 
     // The rest of the history happens after the upload.

@@ -10,6 +10,7 @@ use vs_core::{
     id::{AccountId, AssetId, ChannelId, DirId, GroupId, JobId, NodeId, PlaylistId, VideoId},
     limit::PAGE_ITEMS_MAX,
     manifest::{Track, TrackKind},
+    media::details::TrackFlag,
 };
 use vs_library::folder::FOLDER_TAG;
 
@@ -154,7 +155,8 @@ impl Comparison<'_> {
     }
 
     fn tracks(&mut self, video: &VideoRecord, old: &AssetRecord, new: &AssetRecord) {
-        let is_shown = |track: &&Track| track.kind != TrackKind::Hidden;
+        let was_shown = |track: &&Track| is_shown_by(video.id, track, old);
+        let is_shown = |track: &&Track| is_shown_by(video.id, track, new);
         let about = |track: &Track| About::Track {
             video: video.into(),
             name: track.name.clone(),
@@ -162,7 +164,7 @@ impl Comparison<'_> {
             language: track.language.clone(),
         };
 
-        for track in old.tracks.iter().filter(is_shown) {
+        for track in old.tracks.iter().filter(was_shown) {
             match new.track(&track.name).filter(is_shown) {
                 None => self.report(EventType::TrackRemoved, about(track)),
                 Some(now) if now.sha256 != track.sha256 || now.details != track.details => {
@@ -172,7 +174,7 @@ impl Comparison<'_> {
             }
         }
         for track in new.tracks.iter().filter(is_shown) {
-            if old.track(&track.name).filter(is_shown).is_none() {
+            if old.track(&track.name).filter(was_shown).is_none() {
                 self.report(EventType::TrackAdded, about(track));
             }
         }
@@ -414,6 +416,14 @@ impl Comparison<'_> {
             self.reports.push(Report { changed, ..Report::new(kind, about) });
         }
     }
+}
+
+/// Goes by the stored owners alone, which no asset has before command version 26.
+fn is_shown_by(video: VideoId, track: &Track, asset: &AssetRecord) -> bool {
+    let owners = asset.track_owners.as_ref();
+    let is_foreign =
+        owners.is_some_and(|it| it.is_added(&track.name) && !it.is_own(video, &track.name));
+    track.kind != TrackKind::Hidden && !track.has_flag(TrackFlag::Hidden) && !is_foreign
 }
 
 fn about(video: &VideoRecord) -> About {

@@ -37,6 +37,8 @@ impl ApplyContext<'_, '_> {
         let source = self.require_video(new.source)?;
         self.check_replaceable(&before, &source, new)?;
 
+        self.hand_over_tracks(before.asset, before.id, Some(new.former))?;
+        self.hand_over_tracks(source.asset, source.id, Some(before.id))?;
         self.keep_former_content(&before, new)?;
         if let Some(kept) = new.kept {
             self.trim_chat(before.id, kept)?;

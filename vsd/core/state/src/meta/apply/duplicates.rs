@@ -310,6 +310,8 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::SharedTooOften { limit: VIDEOS_PER_ASSET_MAX });
         }
 
+        self.settle_track_owners(asset)?;
+
         // From now on the bytes count as a video of the owner, and no longer as an upload.
         let bytes = self.view().asset(asset)?.map_or(0, |asset| asset.bytes);
         self.reserve_quota(upload, bytes)?;

@@ -59,6 +59,9 @@ impl ApplyContext<'_, '_> {
             }
             LibraryCommand::BackupListed { listed_ms } => return self.backup_listed(*listed_ms),
             LibraryCommand::ContentReplace(new) => return self.replace_content(new),
+            LibraryCommand::TrackOwnerSet { video, track, is_owner } => {
+                return self.track_owner_set(*video, track, *is_owner);
+            }
             LibraryCommand::ProgressPut { reports } => self.progress_put(reports)?,
             LibraryCommand::WatchTimeAdd { watched_ms } => self.watch_time_add(watched_ms)?,
             LibraryCommand::ServedBytesAdd { bytes } => self.served_bytes_add(bytes)?,

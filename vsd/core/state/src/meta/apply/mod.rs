@@ -52,6 +52,7 @@ mod stream_upkeep;
 mod streams;
 mod tiers;
 mod tokens;
+mod track_owners;
 pub(crate) mod tracks;
 pub(crate) mod upgrade;
 mod upload_changes;
@@ -207,11 +208,12 @@ impl ApplyContext<'_, '_> {
                 self.original_stored(*upload, *ballot, source, track, sidecars)
             }
             IndexPut { asset, pages } => self.index_put(*asset, pages),
-            Commit { upload, ballot, tracks, source, failure, cause } => {
-                self.commit(*upload, *ballot, tracks, source.as_ref(), failure.as_deref(), *cause)
+            Commit { upload, ballot, tracks, source, failure, cause, sidecars } => {
+                let failure = failure.as_deref().map(|reason| (reason, *cause));
+                self.commit(*upload, *ballot, tracks, sidecars, source.as_ref(), failure)
             }
-            CommitDerived { upload, ballot, source, original, tracks } => {
-                self.commit_derived(*upload, *ballot, source, original, tracks)
+            CommitDerived { upload, ballot, source, original, tracks, sidecars } => {
+                self.commit_derived(*upload, *ballot, source, original, tracks, sidecars)
             }
             OriginalNotDerivable { asset } => self.original_not_derivable(*asset),
             UploadFail { upload, ballot, code, reason } => {
@@ -257,7 +259,9 @@ impl ApplyContext<'_, '_> {
             TrackRenew { asset, version, bytes_done, bytes_total } => {
                 self.track_renew(*asset, *version, *bytes_done, *bytes_total)
             }
-            TrackCommit { asset, version, track } => self.track_commit(*asset, *version, track),
+            TrackCommit { asset, version, track, video } => {
+                self.track_commit(*asset, *version, track, *video)
+            }
             TrackAbort { asset, version, failure } => {
                 self.track_abort(*asset, *version, failure.as_deref())
             }

@@ -72,7 +72,9 @@ impl ApplyContext<'_, '_> {
 
         asset.status = IngestStatus::Processing;
         asset.tracks = std::iter::once(track).chain(sidecars).cloned().collect();
-        upload.video = self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes)?;
+        let names = Vec::from_iter(sidecars.iter().map(|track| track.name.clone()));
+        upload.video =
+            self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes, &names)?;
         upload.phase = UploadPhase::Stored { sha256, bytes };
         upload.last_active = self.now;
         self.txn.put::<Uploads>(&id, &upload);
@@ -85,17 +87,18 @@ impl ApplyContext<'_, '_> {
         id: UploadId,
         ballot: Ballot,
         tracks: &[Track],
+        sidecars: &[String],
         source: Option<&SourceInfo>,
-        failure: Option<&str>,
-        cause: Option<UnplayableCause>,
+        failure: Option<(&str, Option<UnplayableCause>)>,
     ) -> ApplyResult {
         if let Some(answer) = self.repeated_response(id, ballot)? {
             return Ok(answer);
         }
         let (mut upload, mut asset) = self.require_upload_writer(id, ballot)?;
+        let (failure, cause) = failure.unzip();
         self.check_tracks(&asset, tracks, failure)?;
 
-        let cause = if self.view().follows(Rule::FailureCauses)? { cause } else { None };
+        let cause = if self.view().follows(Rule::FailureCauses)? { cause.flatten() } else { None };
         asset.status = match failure {
             Some(reason) => IngestStatus::Failed { reason: reason.to_owned(), cause },
             None => IngestStatus::Ready,
@@ -122,7 +125,7 @@ impl ApplyContext<'_, '_> {
                     return self.end_as_duplicate(upload, duplicate);
                 }
                 upload.video =
-                    self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes)?;
+                    self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes, sidecars)?;
             }
             _ => return reject(Reason::NotCommittable),
         }
@@ -138,6 +141,7 @@ impl ApplyContext<'_, '_> {
         source: &SourceInfo,
         original: &Track,
         tracks: &[Track],
+        sidecars: &[String],
     ) -> ApplyResult {
         if let Some(answer) = self.repeated_response(id, ballot)? {
             return Ok(answer);
@@ -166,7 +170,8 @@ impl ApplyContext<'_, '_> {
             return self.end_as_duplicate(upload, duplicate);
         }
         asset.status = IngestStatus::Ready;
-        upload.video = self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes)?;
+        upload.video =
+            self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes, sidecars)?;
         self.finish_upload(upload, asset)
     }
 
@@ -195,6 +200,7 @@ impl ApplyContext<'_, '_> {
         source: SourceInfo,
         sha256: Hash,
         bytes: u64,
+        sidecars: &[String],
     ) -> Result<VideoId, ApplyError> {
         asset.state = AssetState::Live;
         asset.source = Some(source);
@@ -202,8 +208,15 @@ impl ApplyContext<'_, '_> {
         asset.bytes = bytes;
         self.txn.put::<Assets>(&asset.id, asset);
 
-        // This looks for an older asset of the same content, so the index must still point to that.
+        // These look for an older asset of the same content, so the index must still point to that.
+        let replaced = match self.view().asset_replaced_by(upload, &sha256)? {
+            Some(old) => Some((old.clone(), self.view().track_owners(&old)?)),
+            None => None,
+        };
         let video = self.show_or_replace(upload, asset, &sha256)?;
+
+        self.give_sidecars(asset, sidecars, video, replaced)?;
+        self.txn.put::<Assets>(&asset.id, asset);
         self.txn.put::<Dedup>(&dedup_key(&sha256, &asset.options), &asset.id);
         Ok(video)
     }
@@ -243,6 +256,7 @@ impl ApplyContext<'_, '_> {
 
         let video = upload.video;
         self.end_upload(upload, end)?;
+        self.remove_ownerless_tracks(asset.id)?;
         Ok(Response::Listed { video, asset: asset.id })
     }
 

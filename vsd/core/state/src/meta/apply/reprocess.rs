@@ -46,6 +46,12 @@ impl ApplyContext<'_, '_> {
         check_source(source)?;
 
         let mut asset = self.with_tracks(&old, replacement)?;
+        // Tracks that are made from the file now must not count as added.
+        let mut owners = self.view().track_owners(&old)?;
+        owners.0.retain(|name, _| {
+            old.track(name).map(|it| it.sha256) == asset.track(name).map(|it| it.sha256)
+        });
+        self.change_owners_in(&mut asset, |stored| *stored = owners)?;
         asset.source = Some(source.clone());
         asset.status = IngestStatus::Ready;
 

@@ -467,6 +467,7 @@ fn has_other_content(old: &AssetRecord, new: &AssetRecord) -> bool {
         || old.damaged != new.damaged
         || old.redundancy != new.redundancy
         || old.lost_tracks != new.lost_tracks
+        || old.track_owners != new.track_owners
         || old.tracks.len() != new.tracks.len()
         || (new.is_finished() && (old.source != new.source || !has_same_tracks()))
 }

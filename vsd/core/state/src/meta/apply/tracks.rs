@@ -11,7 +11,7 @@
 //! - An asset with a pending version cannot move, so an encoding gives way when its asset should.
 
 use vs_core::{
-    id::{AssetId, JobId, NodeId, Version},
+    id::{AssetId, JobId, NodeId, Version, VideoId},
     limit::TRACKS_MAX,
     manifest::{Track, TrackKind},
     media::{
@@ -192,6 +192,7 @@ impl ApplyContext<'_, '_> {
         id: AssetId,
         version: Version,
         track: &Track,
+        video: Option<VideoId>,
     ) -> ApplyResult {
         // A retry finds its track already there.
         let current = self.require_live_asset(id)?;
@@ -200,6 +201,8 @@ impl ApplyContext<'_, '_> {
         }
 
         let (mut asset, lease) = self.require_track_writer(id, version)?;
+        self.own_new_track(&mut asset, track, video)?;
+
         // A new picture takes the place of the old one in one step, so a failure leaves the old one.
         if track.kind == TrackKind::Poster
             && !asset.is_source(&track.name)
@@ -231,6 +234,7 @@ impl ApplyContext<'_, '_> {
             self.settle_draft_jobs(id, &track.name)?;
         }
         self.record_misplaced_of(id, version, track)?;
+        self.remove_ownerless_tracks(id)?;
         Ok(Response::Done)
     }
 
@@ -297,6 +301,9 @@ impl ApplyContext<'_, '_> {
             asset.forget_loss_outside_tiers();
         }
 
+        if !asset.is_source(name) {
+            self.change_owners_in(&mut asset, |owners| drop(owners.0.remove(name)))?;
+        }
         self.forget_aac_rendition(id, name)?;
         self.discard_outdated_renditions(&old, &mut asset);
 

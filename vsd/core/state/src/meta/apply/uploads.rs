@@ -177,6 +177,7 @@ impl ApplyContext<'_, '_> {
             is_unreadable: false,
             objects: Default::default(),
             lost_tracks: Vec::new(),
+            track_owners: None,
         })
     }
 

@@ -151,6 +151,7 @@ impl ApplyContext<'_, '_> {
             self.require_account(owner)?;
         }
         let bytes = self.view().asset(video.asset)?.map_or(0, |asset| asset.bytes);
+        self.settle_track_owners(video.asset)?;
 
         self.update_usage(&video.access, |old| {
             old.video_bytes = old.video_bytes.saturating_sub(bytes)
@@ -203,6 +204,7 @@ impl ApplyContext<'_, '_> {
 
     /// Removes a video for good, and its asset with the last of its videos.
     pub(super) fn remove_video(&mut self, video: VideoRecord) -> Result<(), ApplyError> {
+        self.hand_over_tracks(video.asset, video.id, None)?;
         videos::remove(self.txn, video.id)?;
         self.forget_video(video.id)?;
         self.forget_stream(video.id)?;
@@ -221,7 +223,7 @@ impl ApplyContext<'_, '_> {
             self.fail_open_upload(&asset, Reason::VideoRemoved)?;
             self.delete_asset(asset)?;
         }
-        Ok(())
+        self.remove_ownerless_tracks(video.asset)
     }
 
     /// Sets the redundancy of the video's asset, and so of every video that shares it.

@@ -129,6 +129,13 @@ pub enum LibraryCommand {
     InheritedAgesSet {
         ages: Vec<(VideoId, Option<u8>)>,
     },
+    /// Takes an added track away from a video, or gives it a transcript, which may still have to be made. It needs command
+    /// version 26.
+    TrackOwnerSet {
+        video: VideoId,
+        track: String,
+        is_owner: bool,
+    },
 }
 
 impl LibraryCommand {
@@ -138,6 +145,7 @@ impl LibraryCommand {
                 receipts.iter().any(|it| matches!(it.item, Received::Purged { .. }))
             }
             Self::ListingRulesSet { rules, .. } => rules.confinement == Some(Confinement::Purged),
+            Self::TrackOwnerSet { .. } => true,
             _ => false,
         }
     }

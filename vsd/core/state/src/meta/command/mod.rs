@@ -27,7 +27,10 @@ use vs_core::{
     },
     layout::{DesiredState, Layout, Scheme},
     manifest::Track,
-    media::{details::TrackDetails, index::IndexPage},
+    media::{
+        details::{TrackDetails, TrackFlag},
+        index::IndexPage,
+    },
     version::PREVIOUS_VERSION,
 };
 use vs_library::naming::VideoFacts;
@@ -256,6 +259,9 @@ pub enum Command {
         /// The cause of `failure`. Earlier builds ignore it, so it is stored only from command version 26 on.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         cause: Option<UnplayableCause>,
+        /// The names of those tracks that came as files of their own. They are ignored before command version 26.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        sidecars: Vec<String>,
     },
     /// All tracks are stored, and the original was rebuilt from them: the video is listed and
     /// ready, unless the library already has this content. `tracks` ends with the track `rest`.
@@ -265,6 +271,9 @@ pub enum Command {
         source: SourceInfo,
         original: Box<Track>,
         tracks: Vec<Track>,
+        /// The names of those tracks that came as files of their own. They are ignored before command version 26.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        sidecars: Vec<String>,
     },
     /// Deriving the asset's original is of no use, so it stays stored.
     OriginalNotDerivable {
@@ -383,6 +392,9 @@ pub enum Command {
         asset: AssetId,
         version: Version,
         track: Box<Track>,
+        /// The video that somebody has added it to. That needs command version 26.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        video: Option<VideoId>,
     },
     /// The writer gives up. Its job fails for this reason, or waits for another attempt.
     TrackAbort {
@@ -546,6 +558,13 @@ impl Command {
                 _ => false,
             },
             Self::Library(command) => command.needs_version_26(),
+            Self::TrackCommit { video, .. } => video.is_some(),
+            Self::OriginalStored { sidecars: tracks, .. }
+            | Self::Commit { tracks, .. }
+            | Self::CommitDerived { tracks, .. } => {
+                tracks.iter().any(|track| track.has_flag(TrackFlag::Hidden))
+            }
+            Self::TrackDescribe { details, .. } => details.flags.contains(&TrackFlag::Hidden),
             Self::BackupNote(backup) => backup.coverage.is_some() || backup.encryption.is_some(),
             _ => false,
         }

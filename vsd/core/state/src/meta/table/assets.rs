@@ -28,6 +28,7 @@ use super::{
     jobs::is_zero,
     renditions::{RenditionRecord, rendition_of_draft},
     tiers::{ObjectHistory, TierAssignment},
+    track_owners::TrackOwners,
     unplayable::UnplayableCause,
     uploads::{Redundancy, TrackOptions, UploadRecord},
 };
@@ -256,6 +257,9 @@ pub struct AssetRecord {
     /// A restore brings them back.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_tracks: Vec<Hash>,
+    /// Read it with [`View::track_owners`], since assets from before command version 26 have none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub track_owners: Option<TrackOwners>,
 }
 
 impl AssetRecord {
@@ -461,6 +465,12 @@ impl AssetRecord {
     #[must_use]
     pub fn track(&self, name: &str) -> Option<&Track> {
         self.tracks.iter().find(|track| track.name == name)
+    }
+
+    /// Returns the picture with this role, such as `poster`, of an asset [as one video shows it](View::asset_of).
+    #[must_use]
+    pub fn picture(&self, role: &str) -> Option<&Track> {
+        self.tracks.iter().find(|track| track.is_picture(role))
     }
 
     #[must_use]
@@ -767,6 +777,7 @@ mod tests {
             is_unreadable: false,
             objects: ObjectHistory { written_index: number, ..ObjectHistory::default() },
             lost_tracks: vec![Hash::of(text.as_bytes())],
+            track_owners: Some(TrackOwners::default()),
         }
     }
 

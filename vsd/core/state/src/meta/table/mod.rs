@@ -42,6 +42,7 @@ pub mod stamps;
 pub mod streams;
 pub mod tiers;
 pub mod tokens;
+pub mod track_owners;
 mod unplayable;
 pub mod upgrade;
 pub mod uploads;

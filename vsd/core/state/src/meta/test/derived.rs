@@ -63,6 +63,7 @@ fn commit_derived(original: Track, tracks: Vec<Track>) -> Command {
         source: SourceInfo::default(),
         original: Box::new(original),
         tracks,
+        sidecars: Vec::new(),
     }
 }
 

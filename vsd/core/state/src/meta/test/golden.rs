@@ -298,6 +298,7 @@ fn media_entries() -> Vec<CommandEntry> {
             source: Some(source),
             failure: None,
             cause: None,
+            sidecars: Vec::new(),
         },
     ];
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
@@ -318,7 +319,12 @@ fn track_entries() -> Vec<CommandEntry> {
         Command::TrackBegin { asset, node, job: Some(JobId(4)) },
         Command::TrackBegin { asset, node, job: None },
         Command::TrackRenew { asset, version, bytes_done: 5, bytes_total: 6 },
-        Command::TrackCommit { asset, version, track: Box::new(track("360p", Ballot(1), 1, 1)) },
+        Command::TrackCommit {
+            asset,
+            version,
+            track: Box::new(track("360p", Ballot(1), 1, 1)),
+            video: None,
+        },
         Command::TrackAbort { asset, version, failure: Some("no frames".to_owned()) },
         Command::TrackAbort { asset, version, failure: None },
         Command::TrackRemove { asset, track: "360p".to_owned() },

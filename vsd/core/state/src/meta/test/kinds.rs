@@ -62,11 +62,13 @@ pub(super) fn entries() -> Vec<CommandEntry> {
             source: Some(source),
             failure: None,
             cause: None,
+            sidecars: Vec::new(),
         },
         Command::TrackCommit {
             asset: AssetId(1),
             version: Version(2),
             track: Box::new(Track::new("backdrop", TrackKind::Poster, "png")),
+            video: None,
         },
     ];
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()

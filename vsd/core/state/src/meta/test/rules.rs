@@ -232,6 +232,7 @@ fn a_stored_original_survives_abort_and_expiry_and_can_be_committed_without_trac
         source: None,
         failure: Some("no keyframe".to_owned()),
         cause: None,
+        sidecars: Vec::new(),
     };
     assert_eq!(meta.run(failure), Response::Listed { video: video_id(1), asset });
     assert_eq!(
@@ -428,6 +429,7 @@ fn upload_without_original_is_listed_with_its_tracks() {
         source: Some(SourceInfo::default()),
         failure: Some("no".to_owned()),
         cause: None,
+        sidecars: Vec::new(),
     };
     assert_eq!(code(&meta.run(nothing)), Some(ErrorCode::Conflict), "nothing would be stored");
 
@@ -438,6 +440,7 @@ fn upload_without_original_is_listed_with_its_tracks() {
         source: Some(SourceInfo::default()),
         failure: None,
         cause: None,
+        sidecars: Vec::new(),
     };
     assert_eq!(meta.run(whole), Response::Listed { video: video_id(1), asset });
     assert_eq!(

@@ -40,6 +40,7 @@ fn killed_commit() -> Command {
         source: None,
         failure: Some("any words".to_owned()),
         cause: Some(UnplayableCause::Killed),
+        sidecars: Vec::new(),
     }
 }
 
