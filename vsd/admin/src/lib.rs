@@ -6,6 +6,7 @@
 
 pub mod backup;
 pub mod doctor;
+pub mod erasure;
 pub mod grpc;
 pub(crate) mod jobs;
 pub mod node;

@@ -15,6 +15,7 @@ use vsd_meta::Meta;
 use vsd_search::service::SearchService;
 use vsd_store::storage::store::ChunkStore;
 
+use crate::erasure::ErasureDelay;
 use crate::{backup::nightly::BackupScheduler, service::AdminService};
 
 /// What gRPC, the HTTP API and the pages answer from. It is cheap to clone.
@@ -37,5 +38,6 @@ pub struct Node {
     pub search: Arc<SearchService>,
     pub thumbnails: Arc<Thumbnails>,
     pub tiers: TierService,
+    pub erasure: Arc<ErasureDelay>,
     pub uploader: Uploader,
 }

@@ -97,6 +97,11 @@ pub(crate) trait Engine: Debug + Send + Sync {
     async fn incomplete(&self, count: usize) -> Result<Vec<VideoId>, Failure>;
 
     async fn size(&self) -> Result<IndexSize, Failure>;
+
+    /// Rewrites this node's files of the live index, so that they have no words of removed documents.
+    async fn erase_removed(&self) -> Result<(), Failure> {
+        Ok(())
+    }
 }
 
 pub(crate) fn no_index() -> Failure {

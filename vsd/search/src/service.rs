@@ -49,6 +49,20 @@ pub struct SearchService {
 }
 
 impl SearchService {
+    /// Rewrites this node's index without the words of purged videos. It fails until the index has all events up to this one.
+    #[boxed]
+    pub async fn erase_purged(&self, last_event: u64) -> Result<(), Failure> {
+        let Some(indexer) = self.indexer.as_ref().filter(|indexer| !indexer.engine.is_shared())
+        else {
+            return Ok(());
+        };
+        match indexer.engine.checkpoint().await? {
+            Some(checkpoint) if checkpoint.position.id >= last_event => {
+                indexer.engine.erase_removed().await
+            }
+            _ => Err(Failure::new(ErrorCode::Busy, "the search index is not up to date")),
+        }
+    }
     pub fn new(
         config: &Config,
         meta: &Meta,

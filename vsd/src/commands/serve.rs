@@ -15,6 +15,7 @@ use vs_client::{
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
 use vsd_access::{logins::Logins, switch};
+use vsd_admin::erasure;
 use vsd_admin::{
     doctor::failed_checks, node::Node, service::FailedChecks, upgrade::timer::UpgradeTimer,
 };
@@ -471,6 +472,7 @@ fn spawn_background(
     let tasks = [
         tokio::spawn(switch::keep_following(config.clone(), meta.clone())),
         tokio::spawn(upgrade.run()),
+        tokio::spawn(erasure::keep_erasing(node.clone(), config.node.data_dir.clone())),
         tokio::spawn(failed_checks::keep_checking(config.clone(), node.clone())),
         tokio::spawn(node.admin.disks.clone().keep_counting()),
         tokio::spawn(node.admin.disks.clone().keep_reconciling()),

@@ -114,6 +114,7 @@ pub(super) fn start_services(
         reader,
         tiers,
         encoder_host,
+        erasure: Arc::default(),
     };
     Ok((node, encoding))
 }

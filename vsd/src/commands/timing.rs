@@ -20,8 +20,9 @@ pub(crate) fn timing_from_environment() -> Result<Timing, Failure> {
             tracing::info!("{VARIABLE} shortens this node's timeouts; use it only for tests");
             Ok(Timing::SHORT)
         }
+        Some("erasing") => Ok(Timing { erasure_delay: Duration::from_secs(1), ..Timing::SHORT }),
         _ => Err(Failure::new(ErrorCode::Config, format!("{VARIABLE} is {value:?}"))
-            .because("expected `standard` or `short`; it is only needed for tests")
+            .because("expected `standard`, `short` or `erasing`; it is only needed for tests")
             .hint(format!("unset {VARIABLE}"))),
     }
 }

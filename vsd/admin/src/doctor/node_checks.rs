@@ -46,6 +46,7 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 pub(crate) async fn run(config: &Config, node: &Node, call: &Call, fix: bool) -> Vec<Check> {
     let mut checks = Vec::from(storage(config, node));
     checks.extend(journal_checks::run(config, node));
+    checks.extend(node.erasure.check());
     checks.push(scrub(config, node, call, fix).await);
     checks.extend(machine(node));
     checks.extend(media(config).await);

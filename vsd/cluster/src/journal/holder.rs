@@ -144,6 +144,27 @@ impl<'a> Holder<'a> {
         }
     }
 
+    /// Replaces the generations that begin before this log index.
+    pub(super) async fn erase_before(
+        &mut self,
+        index: u64,
+        source: Arc<CommittedMetadata>,
+        context: NodeContext,
+    ) -> io::Result<()> {
+        let erase = move |writer: &mut JournalWriter<RealDisk>| {
+            writer.erase_before(index, &*source, &context).map(|()| writer.stored_bytes())
+        };
+        self.stored_bytes = self.call(erase).await?;
+        Ok(())
+    }
+
+    /// Removes a journal that has ended, and so is never renewed.
+    pub(super) async fn erase(&mut self) -> io::Result<()> {
+        self.call(JournalWriter::remove).await?;
+        self.stored_bytes = 0;
+        Ok(())
+    }
+
     pub(super) fn read_back_next_time(&mut self) {
         self.verified_at = None;
     }

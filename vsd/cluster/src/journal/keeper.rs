@@ -8,7 +8,7 @@
 //! Invariant (JRN-1, JRN-2): progress is published only after a directory has synced the entries.
 
 use std::{
-    fs,
+    fs, io,
     os::unix::fs::MetadataExt,
     sync::Arc,
     time::{Duration, Instant},
@@ -124,6 +124,7 @@ impl KeeperTask<'_> {
         let mut applied = self.meta.watch_applied();
         let mut demand = self.meta.journal_barrier().demand.subscribe();
         let mut read_backs = self.meta.journal_barrier().read_back_requests.subscribe();
+        let mut erasures = self.meta.journal_barrier().erasure_requests.subscribe();
         loop {
             let is_last = stop.is_cancelled();
             let demanded = if is_last { u64::MAX } else { *demand.borrow_and_update() };
@@ -137,6 +138,12 @@ impl KeeperTask<'_> {
 
             self.progress.failure = self.round(demanded).await.err();
             self.progress.read_backs = read_back_number;
+
+            let erasure = *erasures.borrow_and_update();
+            if erasure.number > self.progress.erasures {
+                self.progress.erasure_failure = self.erase_before(erasure.index).await.err();
+                self.progress.erasures = erasure.number;
+            }
             self.meta.journal_barrier().progress.send_replace(self.progress.clone());
             if is_last {
                 return;
@@ -150,6 +157,7 @@ impl KeeperTask<'_> {
                 _ = applied.changed(), if follows_log => {}
                 _ = demand.changed(), if follows_log => {}
                 _ = read_backs.changed() => {}
+                _ = erasures.changed() => {}
                 () = self.meta.poller().sleep(if has_failed { RETRY_DELAY } else { BEAT }) => {}
                 () = stop.cancelled() => {}
             }
@@ -195,6 +203,31 @@ impl KeeperTask<'_> {
         self.progress.durable = JournalMark::all_until(position.index);
         self.written_at = Some(Instant::now());
         Ok(())
+    }
+
+    /// Rewrites the journal in every directory that has one, so that it begins at this log index or later.
+    async fn erase_before(&mut self, index: u64) -> Result<(), Failure> {
+        self.meta.check_not_rolled_back()?;
+        let source = Arc::new(self.meta.committed()?);
+
+        let mut failure = None;
+        for holder in self.holders.iter_mut().filter(|holder| holder.stored_bytes > 0) {
+            let erased = if !holder.takes_writes() {
+                Err(io::ErrorKind::ReadOnlyFilesystem.into())
+            } else if self.is_ended {
+                holder.erase().await
+            } else {
+                holder.erase_before(index, source.clone(), self.context.clone()).await
+            };
+            if let Err(error) = erased {
+                let what = format!(
+                    "cannot rewrite the metadata journal in {}",
+                    holder.dir.path().display()
+                );
+                failure = Some(Failure::new(ErrorCode::DataDir, what).because(error));
+            }
+        }
+        failure.map_or(Ok(()), Err)
     }
 
     fn is_due(&self, source: &CommittedMetadata, demanded: u64) -> bool {

@@ -64,6 +64,8 @@ pub struct Timing {
     pub problem_check: Duration,
     /// How often a heartbeat address is called.
     pub heartbeat_call: Duration,
+    /// How long after a purge its words are erased. Sinks get its events meanwhile, and later purges share the work.
+    pub erasure_delay: Duration,
 }
 
 impl Timing {
@@ -92,6 +94,7 @@ impl Timing {
         disk_sorting: Duration::from_secs(10),
         problem_check: Duration::from_secs(30),
         heartbeat_call: Duration::from_secs(300),
+        erasure_delay: Duration::from_hours(4),
     };
 
     /// `down_after` stays well above the time after which a node is suspect: a busy machine must
@@ -121,5 +124,7 @@ impl Timing {
         disk_sorting: Duration::from_millis(500),
         problem_check: Duration::from_millis(500),
         heartbeat_call: Duration::from_secs(1),
+        // Tests read the events of purges, and the log.
+        erasure_delay: Duration::from_hours(4),
     };
 }

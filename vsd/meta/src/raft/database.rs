@@ -6,7 +6,10 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use rocksdb::{BlockBasedOptions, Cache, DB, DBCompressionType, DBRecoveryMode, LogLevel, Options};
+use rocksdb::{
+    BlockBasedOptions, BottommostLevelCompaction, Cache, CompactOptions, DB, DBCompressionType,
+    DBRecoveryMode, LogLevel, Options,
+};
 use vs_core::error::{ErrorCode, Failure};
 use vsd_base::files::{NO_INODES, NO_INODES_HINT, is_out_of_inodes};
 
@@ -164,6 +167,16 @@ pub(crate) fn open_log(
 /// Opens a database. Unsynced writes of an earlier process are durable afterwards.
 pub(crate) fn open(path: &Path, options: &Options) -> Result<DB, OpenError> {
     DB::open(options, path).map_err(|error| not_opened(path, error))
+}
+
+/// Rewrites all files of a database, so that none has a deleted or replaced value. Those that a reader may still see stay.
+pub(crate) fn rewrite(db: &DB) -> Result<(), rocksdb::Error> {
+    db.flush()?;
+
+    let mut options = CompactOptions::default();
+    options.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
+    db.compact_range_opt(None::<&[u8]>, None::<&[u8]>, &options);
+    Ok(())
 }
 
 /// Opens a database for reading; no byte on the disk changes.

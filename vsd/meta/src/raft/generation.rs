@@ -332,6 +332,22 @@ impl Generation {
         bytes("rocksdb.live-sst-files-size") + 2 * bytes("rocksdb.cur-size-all-mem-tables")
     }
 
+    /// The number of the database's last write.
+    pub(crate) fn sequence(&self) -> u64 {
+        self.db.latest_sequence_number()
+    }
+
+    /// Whether a [`StateRead`] from before this write is still open.
+    pub(crate) fn has_reader_before(&self, sequence: u64) -> Result<bool, rocksdb::Error> {
+        let oldest = self.db.property_int_value("rocksdb.oldest-snapshot-sequence")?.unwrap_or(0);
+        Ok((1..sequence).contains(&oldest))
+    }
+
+    /// Rewrites the files without deleted and replaced records. This blocks.
+    pub(crate) fn rewrite(&self) -> Result<(), rocksdb::Error> {
+        database::rewrite(&self.db)
+    }
+
     /// Makes everything applied so far durable.
     pub(crate) fn flush(&self) -> Result<(), rocksdb::Error> {
         self.db.flush()

@@ -151,6 +151,11 @@ impl RaftLog {
         self.0.written.load(Ordering::Relaxed)
     }
 
+    /// Rewrites the log's files without the purged entries. This blocks.
+    pub(crate) fn rewrite(&self) -> Result<(), LogError> {
+        Ok(database::rewrite(&self.0.db)?)
+    }
+
     /// The id of the last entry that was purged.
     pub(crate) fn purged(&self) -> Result<Option<LogId>, LogError> {
         get(&self.0.db, PURGED)

@@ -184,6 +184,11 @@ impl StateStore {
         marked.remove(at).map(|(_, state)| state)
     }
 
+    /// Drops the marked states that nobody has asked for.
+    pub(crate) fn forget_marked(&self) {
+        lock(&self.0.marked).clear();
+    }
+
     fn keep_marked(&self, index: u64) {
         let state = self.read();
         let mut marked = lock(&self.0.marked);

@@ -47,6 +47,16 @@ pub struct JournalProgress {
     pub report: Option<v1::JournalReport>,
     /// The number of the last request to read the journal back that was carried out.
     pub read_backs: u64,
+    /// The number of the last [`ErasureRequest`] that was carried out, and why that has failed.
+    pub erasures: u64,
+    pub erasure_failure: Option<Failure>,
+}
+
+/// Asks for a journal without the entries before a log index.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ErasureRequest {
+    pub number: u64,
+    pub index: u64,
 }
 
 /// The channels between the writer of the journal and those who wait for it.
@@ -58,6 +68,7 @@ pub struct JournalBarrier {
     pub demand: watch::Sender<u64>,
     /// Counts the requests to read the journal back.
     pub read_back_requests: watch::Sender<u64>,
+    pub erasure_requests: watch::Sender<ErasureRequest>,
 }
 
 impl JournalBarrier {
@@ -67,6 +78,7 @@ impl JournalBarrier {
             progress: watch::Sender::default(),
             demand: watch::Sender::new(0),
             read_back_requests: watch::Sender::new(0),
+            erasure_requests: watch::Sender::default(),
         }
     }
 
@@ -82,6 +94,16 @@ impl JournalBarrier {
         let mut progress = self.progress.subscribe();
         let done = timeout(wait_max, progress.wait_for(|now| now.read_backs >= number)).await;
         matches!(done, Ok(Ok(_)))
+    }
+
+    /// Has the journal rewritten without the entries before this log index, and waits for that.
+    pub async fn erase_before(&self, index: u64) -> Result<(), Failure> {
+        let number = self.erasure_requests.borrow().number + 1;
+        self.erasure_requests.send_replace(ErasureRequest { number, index });
+
+        let mut progress = self.progress.subscribe();
+        let done = progress.wait_for(|now| now.erasures >= number).await;
+        done.expect("the barrier holds the sender").erasure_failure.clone().map_or(Ok(()), Err)
     }
 
     pub(super) async fn wait_for(&self, mark: JournalMark) -> Result<(), Failure> {

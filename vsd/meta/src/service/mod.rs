@@ -16,6 +16,7 @@ pub(crate) mod audit;
 mod catalog;
 pub mod cluster_view;
 pub(crate) mod digests;
+mod erasure;
 mod for_cores;
 pub(crate) mod handle;
 mod housekeeping;

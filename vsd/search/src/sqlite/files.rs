@@ -58,9 +58,9 @@ impl SqliteEngine {
         Database::new(data_dir.join(FOLDER)).delete()
     }
 
-    fn check_room(&self) -> Result<(), Failure> {
+    fn check_room_for(&self, bytes: u64) -> Result<(), Failure> {
         let disk = statvfs(&self.data_dir).map_err(|error| file_error(&self.data_dir, error))?;
-        if disk.blocks_available().saturating_mul(disk.fragment_size()) < FREE_BYTES_MIN {
+        if disk.blocks_available().saturating_mul(disk.fragment_size()) < FREE_BYTES_MIN + bytes {
             return Err(Failure::new(ErrorCode::NoSpace, "not enough space for the search index")
                 .because(format!("{} MiB must stay free for metadata", FREE_BYTES_MIN >> 20)));
         }
@@ -97,12 +97,12 @@ impl Engine for SqliteEngine {
 
         let mut next = self.next.write().await;
         next.delete()?;
-        self.check_room()?;
+        self.check_room_for(0)?;
         next.create()
     }
 
     async fn write(&self, generation: Generation, batch: Batch) -> Result<(), Failure> {
-        if let Err(failure) = self.check_room() {
+        if let Err(failure) = self.check_room_for(0) {
             // The disk may have room for one index, though not for two.
             if generation == Generation::Next {
                 self.next.write().await.delete()?;
@@ -112,6 +112,17 @@ impl Engine for SqliteEngine {
         }
         let database = if generation == Generation::Live { &self.live } else { &self.next };
         database.read().await.run(|db| statements::write(db, &batch))
+    }
+
+    async fn erase_removed(&self) -> Result<(), Failure> {
+        // The new file is written to the write-ahead log first, and that is deleted with the last connection.
+        let bytes = self.size().await?.bytes;
+        self.check_room_for(bytes)?;
+
+        let mut live = self.live.write().await;
+        live.run(statements::erase_removed)?;
+        live.close();
+        Ok(())
     }
 
     async fn promote_next(&self) -> Result<(), Failure> {

@@ -83,6 +83,14 @@ pub(super) fn write(db: &Connection, batch: &Batch) -> Result<()> {
     transaction.commit()
 }
 
+/// FTS5 only marks a deleted row, and SQLite keeps the content of a free page.
+pub(super) fn erase_removed(db: &Connection) -> Result<()> {
+    for table in Field::ALL.map(Field::name) {
+        db.execute_batch(&format!("INSERT INTO {table} ({table}) VALUES ('optimize')"))?;
+    }
+    db.execute_batch("VACUUM; PRAGMA wal_checkpoint(TRUNCATE)")
+}
+
 fn number_of(db: &Connection, id: VideoId) -> Result<Option<i64>> {
     db.prepare_cached("SELECT no FROM videos WHERE id = ?")?
         .query_row([id.as_bytes()], |row| row.get(0))

@@ -176,6 +176,35 @@ impl<D: Disk> JournalWriter<D> {
         Ok(())
     }
 
+    /// Replaces the generations that begin before this log index, since they may have the words of purged videos. Each goes
+    /// only after its successor was synced and read back.
+    ///
+    /// # Errors
+    /// When the disk is full or fails. What was durable before stays so.
+    pub fn erase_before(
+        &mut self,
+        index: u64,
+        source: &impl JournalSource,
+        context: &NodeContext,
+    ) -> io::Result<()> {
+        // A new generation keeps the one before it, so it takes two to replace both.
+        for _ in 0..2 {
+            if self.has_generation_before(index)? {
+                self.begin_generation(source, context)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn has_generation_before(&self, index: u64) -> io::Result<bool> {
+        let mut generations = list_generations(&self.disk)?;
+        generations.retain(|generation| !self.spared.contains(generation));
+        Ok(generations.into_iter().any(|generation| {
+            let base = self.scan(generation, ScanDepth::SkipRows).ok().and_then(|file| file.base);
+            base.is_none_or(|base| base.position.index < index)
+        }))
+    }
+
     /// Whether every frame was in two files after the last write.
     pub fn has_current_twin(&self) -> bool {
         self.has_current_twin

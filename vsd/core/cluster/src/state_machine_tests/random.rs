@@ -272,11 +272,7 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
         Act::Renew { n, behind } => {
             Command::LeaseRenew { upload: upload_id(n), ballot: ballot(n, behind) }
         }
-        Act::Fail { n, behind } => {
-            let code = "VS-E0102".to_owned();
-            let reason = "no video".to_owned();
-            Command::UploadFail { upload: upload_id(n), ballot: ballot(n, behind), code, reason }
-        }
+        Act::Fail { n, behind } => failure_of(n, ballot(n, behind)),
         Act::Abort { n } => Command::UploadAbort { upload: upload_id(n) },
         Act::Repin { n } => Command::UploadRepin { upload: upload_id(n) },
         Act::Trash { n } => Command::VideoTrash { video: video_id(n) },
@@ -329,6 +325,13 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
         Act::Track(act) => return track_acts::commands(view, &act),
     };
     vec![one]
+}
+
+/// The failure of upload `n`, whose file is no video.
+fn failure_of(n: u8, ballot: Ballot) -> Command {
+    let code = "VS-E0102".to_owned();
+    let reason = "no video".to_owned();
+    Command::UploadFail { upload: upload_id(n), ballot, code, reason }
 }
 
 /// An edit that was decided on the records of video `seen`. It is outdated if those differ.

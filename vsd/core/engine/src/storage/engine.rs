@@ -13,6 +13,7 @@ use std::{
     sync::{Arc, atomic::Ordering::Relaxed},
 };
 
+use super::format::RECORD_HEADER_BYTES;
 use super::{
     active_superblock::{ActiveSuperblock, PendingRecord, SpareSuperblock, create_spare},
     chunk::ChunkKey,
@@ -551,6 +552,14 @@ impl<D: Disk> Engine<D> {
             if bytes > 0 && self.shared.disk.punch(&superblock.file, offset, bytes).is_ok() {
                 self.shared.counters.punched_bytes.fetch_add(bytes, Relaxed);
             }
+
+            // The header's block stays, and may hold all the subtitles of a purged video. This hole frees nothing.
+            let header_bytes = RECORD_HEADER_BYTES as u64;
+            let _ = self.shared.disk.punch(
+                &superblock.file,
+                old_location.offset() + header_bytes,
+                BLOCK_BYTES - header_bytes,
+            );
         }
     }
 

@@ -359,11 +359,12 @@ impl<F: Send + Sync> OpenSuperblock<F> {
     }
 }
 
-/// Whether all of the payload after the header's block is zero.
+/// Whether all of the payload is zero. Earlier releases have left what is in the header's block.
 fn is_punched(payload: &[u8]) -> bool {
     let first =
         usize::try_from(BLOCK_BYTES).map_or(usize::MAX, |block| block - RECORD_HEADER_BYTES);
-    payload.get(first..).is_some_and(|rest| !rest.is_empty() && rest.iter().all(|byte| *byte == 0))
+    let rest = payload.get(first..).filter(|rest| !rest.is_empty()).unwrap_or(payload);
+    rest.iter().all(|byte| *byte == 0)
 }
 
 /// Every record of the `wanted` chunks in a directory with its checked payload, by version.

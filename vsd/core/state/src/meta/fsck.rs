@@ -25,6 +25,7 @@ use super::{
         counters::Counters,
         daily_views::ViewDays,
         dirs::Dirs,
+        erasure::Erasure,
         events::Events,
         folders::Folders,
         groups::Groups,
@@ -75,7 +76,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 68] = [
+const TABLES: [(u8, CheckRecord); 69] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -138,6 +139,7 @@ const TABLES: [(u8, CheckRecord); 68] = [
     table_check::<Receipts>(),
     table_check::<SentNames>(),
     table_check::<Senders>(),
+    table_check::<Erasure>(),
     table_check::<Lineages>(),
     table_check::<Stamps>(),
     table_check::<Tombstones>(),

@@ -106,6 +106,7 @@ pub(crate) mod incarnation;
 pub(crate) mod kv;
 pub(crate) mod layout_cache;
 pub mod merge;
+pub mod remnants;
 mod replay_rules;
 pub mod table;
 pub mod table_def;

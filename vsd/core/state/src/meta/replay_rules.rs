@@ -64,6 +64,8 @@ pub(super) enum Rule {
     ClosedRepeats,
     /// Added tracks belong to videos, and not to their asset.
     TrackOwners,
+    /// A purge is noted, so that the words of its video are erased.
+    Erasure,
 }
 
 impl Rule {
@@ -90,7 +92,8 @@ impl Rule {
             | Self::Stamps
             | Self::StoppedLinks
             | Self::ClosedRepeats
-            | Self::TrackOwners => 26,
+            | Self::TrackOwners
+            | Self::Erasure => 26,
         }
     }
 

@@ -62,6 +62,8 @@ impl ApplyContext<'_, '_> {
             LibraryCommand::TrackOwnerSet { video, track, is_owner } => {
                 return self.track_owner_set(*video, track, *is_owner);
             }
+            LibraryCommand::RemnantsErase { remnants } => self.remnants_erase(remnants)?,
+            LibraryCommand::ErasureEnd { index } => self.erasure_end(*index)?,
             LibraryCommand::ProgressPut { reports } => self.progress_put(reports)?,
             LibraryCommand::WatchTimeAdd { watched_ms } => self.watch_time_add(watched_ms)?,
             LibraryCommand::ServedBytesAdd { bytes } => self.served_bytes_add(bytes)?,

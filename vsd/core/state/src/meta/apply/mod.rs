@@ -21,6 +21,7 @@ mod daily_views;
 mod derived;
 mod drafts;
 pub(crate) mod duplicates;
+mod erasure;
 mod groups;
 pub(crate) mod housekeep;
 pub(crate) mod jobs;

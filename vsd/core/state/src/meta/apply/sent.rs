@@ -106,7 +106,7 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
-    fn put_sent(&mut self, sender: &Sender, name: SentName) -> Result<(), ApplyError> {
+    pub(super) fn put_sent(&mut self, sender: &Sender, name: SentName) -> Result<(), ApplyError> {
         check_text(Subject::FileName, name.path.as_str(), SENT_PATH_CHARS_MAX)?;
         let mut totals = self.view().sender_totals(sender)?;
 
@@ -147,7 +147,11 @@ impl ApplyContext<'_, '_> {
         );
     }
 
-    fn forget_sent(&mut self, sender: &Sender, path: &FolderPath) -> Result<(), ApplyError> {
+    pub(super) fn forget_sent(
+        &mut self,
+        sender: &Sender,
+        path: &FolderPath,
+    ) -> Result<(), ApplyError> {
         if self.view().sent_name(sender, path)?.is_some() {
             let mut totals = self.view().sender_totals(sender)?;
             totals.names = totals.names.saturating_sub(1);

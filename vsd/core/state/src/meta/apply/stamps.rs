@@ -76,7 +76,7 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
-    fn is_new_library(&self) -> Result<bool, TableError> {
+    pub(super) fn is_new_library(&self) -> Result<bool, TableError> {
         let has_had_uploads = counters::peek_next(self.txn, Counter::Asset)? > 1;
         Ok(!has_had_uploads && self.view().journal(0, PAGE_ITEMS_MAX)?.iter().all(is_no_edit))
     }

@@ -8,6 +8,7 @@ use vs_core::{
 };
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
+use crate::meta::table::erasure::ErasureRecord;
 use crate::meta::{
     replay_rules::Rule,
     table::{
@@ -96,6 +97,11 @@ impl ApplyContext<'_, '_> {
         }
 
         self.txn.put::<Upgrade>(&(), &record);
+
+        // Earlier releases have left the words of all that they purged.
+        if self.view().erasure()? == ErasureRecord::default() && !self.is_new_library()? {
+            self.note_purge()?;
+        }
         Ok(Response::Done)
     }
 

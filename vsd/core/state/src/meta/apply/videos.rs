@@ -206,6 +206,7 @@ impl ApplyContext<'_, '_> {
     pub(super) fn remove_video(&mut self, video: VideoRecord) -> Result<(), ApplyError> {
         self.hand_over_tracks(video.asset, video.id, None)?;
         videos::remove(self.txn, video.id)?;
+        self.note_purge()?;
         self.forget_video(video.id)?;
         self.forget_stream(video.id)?;
         self.forget_chat(video.id)?;

@@ -19,6 +19,7 @@ use vs_library::{
     watching::Languages,
 };
 
+use crate::meta::remnants::Remnant;
 use crate::meta::table::{
     accounts::Principals,
     edit_basis::EditBasis,
@@ -136,6 +137,14 @@ pub enum LibraryCommand {
         track: String,
         is_owner: bool,
     },
+    /// Takes the words out of at most a page of rows. It needs command version 26.
+    RemnantsErase {
+        remnants: Vec<Remnant>,
+    },
+    /// The remnants of all purges up to the one at this log index are erased. It needs command version 26.
+    ErasureEnd {
+        index: u64,
+    },
 }
 
 impl LibraryCommand {
@@ -145,7 +154,9 @@ impl LibraryCommand {
                 receipts.iter().any(|it| matches!(it.item, Received::Purged { .. }))
             }
             Self::ListingRulesSet { rules, .. } => rules.confinement == Some(Confinement::Purged),
-            Self::TrackOwnerSet { .. } => true,
+            Self::TrackOwnerSet { .. } | Self::RemnantsErase { .. } | Self::ErasureEnd { .. } => {
+                true
+            }
             _ => false,
         }
     }

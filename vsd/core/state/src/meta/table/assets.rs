@@ -684,6 +684,16 @@ impl View<'_> {
         Ok(is_tier_away || asset.is_unreadable || asset.objects.failed_read.is_some())
     }
 
+    /// Whether a dead asset still has its record.
+    pub fn has_dead_asset(&self) -> Read<bool> {
+        for id in ids::<Cleanup>(self.tables, None, usize::MAX)? {
+            if self.asset(id)?.is_some_and(|asset| asset.state == AssetState::Dead) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
     pub fn asset_ids(&self, after: Option<AssetId>, limit: u32) -> Read<Vec<AssetId>> {
         ids::<Assets>(self.tables, after.as_ref(), clamped(limit))
     }

@@ -18,6 +18,7 @@ pub mod daily_views;
 pub mod directory;
 pub mod dirs;
 pub mod edit_basis;
+pub mod erasure;
 pub mod events;
 pub mod folders;
 pub mod groups;
