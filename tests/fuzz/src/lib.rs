@@ -3,6 +3,7 @@
 mod dates;
 mod discs;
 mod journal;
+mod location;
 pub mod manifests;
 mod mp4;
 mod original_cut;
@@ -29,6 +30,7 @@ impl Parser {
             "dated-frames" => dates::accepts_frames,
             "dates" => dates::accepts_text,
             "disc-image" => discs::accepts,
+            "location" => location::accepts,
             "manifest-head" => manifests::accepts_head,
             "manifest-part" => manifests::accepts_part,
             "mp4" => mp4::accepts,

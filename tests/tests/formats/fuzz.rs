@@ -146,6 +146,11 @@ fn original_cuts() {
 }
 
 #[test]
+fn locations() {
+    Target { runs: 5_000, ..target("location", Vec::new(), |_| false) }.run();
+}
+
+#[test]
 fn journal_files() {
     Target { runs: 1_000, ..target("journal", Vec::new(), |_| false) }.run();
 }

@@ -82,6 +82,8 @@ row! {
         /// For the page of another site, only when a link is made with `--embed`.
         pub(crate) embed_html: Option<String> = None,
         playlist_id: Option<String> = non_empty(&token.playlist),
+        /// Whether the downloads of a link keep the place of recording.
+        with_location: bool = token.with_location,
     }
 }
 

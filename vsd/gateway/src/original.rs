@@ -11,10 +11,7 @@ use axum::{
     response::IntoResponse,
 };
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use vs_core::{
-    manifest::{Track, TrackKind},
-    text::sanitize,
-};
+use vs_core::{manifest::TrackKind, text::sanitize};
 use vs_library::file_names::portable_name;
 use vsd_base::{
     boxed,
@@ -25,7 +22,8 @@ use vsd_base::{
         response::typed,
     },
 };
-use vsd_library::videos::media::Media;
+use vsd_core_state::access::caller::Caller;
+use vsd_library::videos::{download::Download, media::Media};
 use vsd_store::storage::conditional::{RequestedRange, requested_range, unmet_condition};
 
 use crate::{
@@ -41,46 +39,56 @@ pub(crate) async fn stream(
     headers: HeaderMap,
 ) -> Reply {
     let media = gateway.open(&call.caller, &name).await?;
-    send_original(&gateway, &media, &method, &headers).await
+    send_original(&gateway, &call.caller, &media, &method, &headers).await
 }
 
 /// Answers a `GET` or a `HEAD` with the uploaded file, or with the recording of a stream.
 #[boxed]
 pub async fn send_original(
     gateway: &Gateway,
+    caller: &Caller,
     media: &Arc<Media>,
     method: &Method,
     headers: &HeaderMap,
 ) -> Reply {
     if let Some(recording) = media.recording() {
         let name = portable_name(&media.manifest().video.title) + ".mp4";
-        return send_file(gateway, media, &recording.as_original(), &name, method, headers).await;
+        let track = recording.as_original();
+        return send_file(
+            gateway,
+            &Download::new(media, &track, caller).await?,
+            &name,
+            method,
+            headers,
+        )
+        .await;
     }
 
     let track = media
         .first(TrackKind::Original)
         .ok_or_else(|| not_found("original").because("it was not kept"))?;
-    send_file(gateway, media, track, &media.manifest().video.file_name, method, headers).await
+    let download = Download::new(media, track, caller).await?;
+    send_file(gateway, &download, &media.manifest().video.file_name, method, headers).await
 }
 
 /// Answers a `GET` or a `HEAD` with the original, subtitles or the poster.
 pub(crate) async fn send_file(
     gateway: &Gateway,
-    media: &Arc<Media>,
-    track: &Track,
+    download: &Download<'_>,
     file_name: &str,
     method: &Method,
     headers: &HeaderMap,
 ) -> Reply {
-    let etag = [(header::ETAG, format!("\"{}\"", track.sha256))];
-    if let Some(status) = unmet_condition(headers, track.sha256) {
+    let Download { media, track, .. } = download;
+    let etag = [(header::ETAG, format!("\"{}\"", download.version()))];
+    if let Some(status) = unmet_condition(headers, download.version()) {
         return Ok((status, etag).into_response());
     }
 
     let response = if method == Method::HEAD {
         [(header::CONTENT_LENGTH, track.bytes)].into_response()
     } else {
-        send_range(gateway, media, track, headers).await?
+        send_range(gateway, download, headers).await?
     };
     if !response.status().is_success() {
         return Ok(response);
@@ -100,33 +108,33 @@ pub(crate) async fn send_file(
     Ok(typed(media_type, (etag, described, response)))
 }
 
-async fn send_range(
-    gateway: &Gateway,
-    media: &Arc<Media>,
-    track: &Track,
-    headers: &HeaderMap,
-) -> Reply {
-    let length = track.bytes;
-    Ok(match requested_range(headers, track.sha256, usize::try_from(length).map_err(invalid)?) {
-        RequestedRange::All => {
-            gateway.send(media, length, media.read_file(track, 0..length)).await?
-        }
-        RequestedRange::Part(range) => {
-            let start = range.start as u64;
-            let end = range.end as u64;
-            let content_range =
-                [(header::CONTENT_RANGE, format!("bytes {start}-{}/{length}", end - 1))];
-            let body = gateway.send(media, end - start, media.read_file(track, start..end)).await?;
-            (StatusCode::PARTIAL_CONTENT, content_range, body).into_response()
-        }
-        RequestedRange::Unsatisfiable => {
-            let problem = Problem(
-                StatusCode::RANGE_NOT_SATISFIABLE,
-                invalid("the requested range is outside the file"),
-            );
-            ([(header::CONTENT_RANGE, format!("bytes */{length}"))], problem).into_response()
-        }
-    })
+async fn send_range(gateway: &Gateway, download: &Download<'_>, headers: &HeaderMap) -> Reply {
+    let media = download.media;
+    let length = download.track.bytes;
+    Ok(
+        match requested_range(
+            headers,
+            download.version(),
+            usize::try_from(length).map_err(invalid)?,
+        ) {
+            RequestedRange::All => gateway.send(media, length, download.read(0..length)).await?,
+            RequestedRange::Part(range) => {
+                let start = range.start as u64;
+                let end = range.end as u64;
+                let content_range =
+                    [(header::CONTENT_RANGE, format!("bytes {start}-{}/{length}", end - 1))];
+                let body = gateway.send(media, end - start, download.read(start..end)).await?;
+                (StatusCode::PARTIAL_CONTENT, content_range, body).into_response()
+            }
+            RequestedRange::Unsatisfiable => {
+                let problem = Problem(
+                    StatusCode::RANGE_NOT_SATISFIABLE,
+                    invalid("the requested range is outside the file"),
+                );
+                ([(header::CONTENT_RANGE, format!("bytes */{length}"))], problem).into_response()
+            }
+        },
+    )
 }
 
 /// The media type of a file, by the container that ffprobe has found. The name of the file chooses

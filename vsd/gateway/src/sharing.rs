@@ -41,6 +41,8 @@ pub(crate) struct NewLink {
     channel: Option<String>,
     /// Whether the link also allows downloading the uploaded file.
     download: bool,
+    /// Whether downloads keep the place of recording, which is otherwise removed.
+    with_location: bool,
     /// A week by default; with 0 the link does not expire.
     #[schemars(range(max = u32::MAX))]
     lifetime_s: Option<u32>,
@@ -66,6 +68,8 @@ pub(crate) struct Link {
     channel_id: Option<String>,
     playlist_id: Option<String>,
     download: bool,
+    /// Whether downloads keep the place of recording.
+    with_location: bool,
     /// The sites that may embed the link's player. If empty, all sites may.
     frame_sites: Vec<String>,
     /// The account that has made it.
@@ -108,6 +112,7 @@ impl Link {
             playlist_id: non_empty(&link.playlist),
             frame_sites: link.frame_sites.clone(),
             download: link.scopes == ["download"],
+            with_location: link.with_location,
             user: non_empty(&link.account),
             created_at: timestamp(link.created_at_ms),
             expires_at: link.expires_at_ms.and_then(timestamp),
@@ -127,8 +132,17 @@ pub(crate) async fn add_link(
     _: NoParams,
     JsonBody(new): JsonBody<NewLink>,
 ) -> Reply {
-    let NewLink { video, folder, playlist, channel, download, lifetime_s, label, frame_sites } =
-        new;
+    let NewLink {
+        video,
+        folder,
+        playlist,
+        channel,
+        download,
+        with_location,
+        lifetime_s,
+        label,
+        frame_sites,
+    } = new;
     let grant = match (video, folder, playlist, channel) {
         (Some(video), None, None, None) => Grant::Link(v1::LinkGrant { video, download }),
         (None, Some(folder), None, None) => {
@@ -148,7 +162,7 @@ pub(crate) async fn add_link(
     let seconds = lifetime_s.unwrap_or(DEFAULT_LIFETIME_S);
     let lifetime = (seconds > 0).then(|| Duration::from_secs(seconds.into()));
 
-    let new = NewToken { grant, lifetime, label, frame_sites };
+    let new = NewToken { grant, lifetime, label, frame_sites, with_location };
     let (link, secret) = gateway.access.issue(&call, new).await?;
     let url = format!("{}/s/{}", gateway.access.link_base(&call).url, secret.reveal());
 

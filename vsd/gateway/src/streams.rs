@@ -259,9 +259,11 @@ impl TrackRequest<'_> {
             (TrackFile::Playlist, _) => {
                 return Ok(typed(HLS, hls::media_playlist(presentation, stream)));
             }
-            (TrackFile::AllSubtitles, _) => typed(VTT, media.read_whole(track).await?),
+            (TrackFile::AllSubtitles, _) => {
+                typed(VTT, media.read_subtitles(track, &self.call.caller).await?)
+            }
             (TrackFile::SubtitlePiece(number), _) => {
-                let all = media.read_whole(track).await?;
+                let all = media.read_subtitles(track, &self.call.caller).await?;
                 typed(VTT, webvtt::piece(&String::from_utf8_lossy(&all), number))
             }
             (_, None) => return Err(self.no_file()),

@@ -53,7 +53,7 @@ pub(crate) struct ThumbnailParams {
     picture: Option<PictureRole>,
 }
 
-/// The uploaded poster as it is, or else the thumbnail.
+/// The uploaded poster as it is, or else the thumbnail. A guest always gets the thumbnail, which has no metadata.
 pub(crate) async fn poster(
     State(gateway): Shared,
     call: Call,
@@ -63,10 +63,12 @@ pub(crate) async fn poster(
     let found = gateway.library().freshest().await.find_playable(&call.caller, &name)?;
     let source = source_of(&found)?;
 
+    if source.kind != TrackKind::Poster || call.caller.is_guest() {
+        return send_unless_cached(&headers, source, "image/jpeg", jpeg_of(&gateway, &found, None))
+            .await;
+    }
+
     let read = async {
-        if source.kind != TrackKind::Poster {
-            return gateway.thumbnails().get(&found).await;
-        }
         let media =
             gateway.open_in(gateway.library().local(), &call.caller, name.as_str().into()).await?;
         media.read_whole(source).await

@@ -50,6 +50,9 @@ pub(crate) struct ShareArgs {
     /// Allow downloading the uploaded file
     #[arg(long)]
     download: bool,
+    /// Keep the place of recording in downloads
+    #[arg(long, requires = "download")]
+    with_location: bool,
     /// Who the link is for [default: the title]
     #[arg(long, value_name = "TEXT")]
     label: Option<String>,
@@ -113,6 +116,7 @@ async fn make_link(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
         lifetime: args.expires.unwrap_or(if is_lasting { Lifetime(None) } else { USUAL_LIFETIME }),
         label: args.label,
         frame_sites: args.sites,
+        with_location: args.with_location,
         embed_title: args.embed.then_some(title),
     };
     token::create(new, usage, app).await

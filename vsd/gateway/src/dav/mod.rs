@@ -28,6 +28,7 @@ use vsd_base::{
     },
 };
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
+use vsd_library::videos::download::Download;
 use vsd_library::{
     inbox::names::Inbox,
     videos::files::{Directory, LibraryFile},
@@ -241,7 +242,8 @@ async fn download(
     if file.has_own_date {
         resolve_date_conditions(&mut headers, &date);
     }
-    let response = send_file(gateway, &media, track, &file.name, method, &headers).await?;
+    let download = Download::new(&media, track, &call.caller).await?;
+    let response = send_file(gateway, &download, &file.name, method, &headers).await?;
     Ok(([(header::LAST_MODIFIED, date)], response).into_response())
 }
 

@@ -24,7 +24,14 @@ const SUBRIP: &str = "application/x-subrip; charset=utf-8";
 
 pub(crate) async fn original(request: AppRequest) -> Reply {
     let media = request.open_media().await?;
-    send_original(request.gateway(), &media, &request.head.method, &request.head.headers).await
+    send_original(
+        request.gateway(),
+        &request.call.caller,
+        &media,
+        &request.head.method,
+        &request.head.headers,
+    )
+    .await
 }
 
 pub(crate) async fn master_playlist(request: AppRequest) -> Reply {

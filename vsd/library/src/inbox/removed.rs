@@ -12,7 +12,7 @@ use vsd_core_state::meta::{
     table::{
         TrackOptions, UploadRecord, VideoRecord,
         receipts::{ReceiptKey, Received},
-        sent::{Sender, SentFile, SentName},
+        sent::{Sender, SentFile},
     },
 };
 
@@ -133,7 +133,7 @@ pub fn removed_paths(
 
     let mut removed = Vec::new();
     for (path, file) in files {
-        if is_kept(view, file)? || (SentName { path: path.clone(), file: Some(file) }).is_erased() {
+        if is_kept(view, file)? {
             continue;
         }
         let others = videos_with_bytes(view, Some(owner), file.sha256)?;

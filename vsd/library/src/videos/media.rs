@@ -11,6 +11,7 @@ use futures::{
     FutureExt, StreamExt, TryStreamExt,
     stream::{self, BoxStream},
 };
+use tokio::sync::OnceCell;
 use tokio_util::task::AbortOnDropHandle;
 use vs_client::{read::video::VideoManifest, span::Span};
 use vs_core::{
@@ -22,6 +23,7 @@ use vs_core::{
 use vsd_core_media::{
     encode::renditions::plan::Plan,
     live::joined::{FragmentExcerpt, JoinedFile},
+    location::Blanks,
     packaging::{presentation::Presentation, retime::Retimer},
 };
 
@@ -49,6 +51,8 @@ pub struct Media {
     reader: Arc<NodeReader>,
     /// The cached plans of the renditions whose pieces have been requested, by name.
     plans: Mutex<BTreeMap<String, Arc<Plan>>>,
+    /// Where the original tells its place of recording. It is searched for the first guest who downloads it.
+    pub(super) location: OnceCell<Arc<Blanks>>,
 }
 
 impl Media {
@@ -66,6 +70,7 @@ impl Media {
             video: library.open_playable(found)?,
             reader: reader.clone(),
             plans: Mutex::default(),
+            location: OnceCell::new(),
         }))
     }
 

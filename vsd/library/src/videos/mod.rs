@@ -14,6 +14,7 @@ pub mod browse;
 pub mod change;
 mod copies;
 pub mod describe;
+pub mod download;
 pub mod equal_files;
 pub mod files;
 pub mod find;

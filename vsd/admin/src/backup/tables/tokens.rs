@@ -34,6 +34,8 @@ pub(super) struct SavedLink {
     suspension: Option<Suspension>,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     withheld: BTreeSet<VideoId>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    keeps_location: bool,
 }
 
 impl SavedLink {
@@ -67,6 +69,7 @@ impl MergedTable for Links {
                 frame_sites: link.frame_sites.iter().map(FrameSite::to_string).collect(),
                 suspension: link.suspension,
                 withheld: link.withheld.clone(),
+                keeps_location: link.keeps_location,
             };
             let key = saved.secret_sha256.clone();
             all.push(Listed {
@@ -102,6 +105,7 @@ impl MergedTable for Links {
             frame_sites: FrameSite::parse_all(&saved.frame_sites)?,
             suspension: saved.suspension.or(Some(Suspension::Restored)),
             withheld: saved.withheld,
+            keeps_location: saved.keeps_location,
             ..TokenRecord::new(hash, saved.grant, account, &saved.label)
         };
 

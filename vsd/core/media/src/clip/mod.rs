@@ -17,6 +17,6 @@ pub mod origin;
 pub mod original;
 pub mod plan;
 pub mod reader;
-mod source_track;
+pub(crate) mod source_track;
 #[cfg(test)]
 mod tests;

@@ -90,6 +90,13 @@ pub(super) fn field_after_dates(header: &[u8]) -> Option<u32> {
     u32_at(header, if *header.first()? == 1 { 20 } else { 12 })
 }
 
+/// Returns where the samples of a track are in the file, whatever its edits show. `None` if its tables are damaged.
+pub(crate) fn sample_ranges(trak: &[u8]) -> Option<impl Iterator<Item = Range<u64>>> {
+    let stbl = [b"mdia", b"minf", b"stbl"].into_iter().try_fold(trak, find)?;
+    let runs = SourceTrack::with_tables(trak, stbl, Content::Data)?.runs();
+    Some(runs.map(|run| run.offset..run.offset + run.bytes()))
+}
+
 impl<'a> SourceTrack<'a> {
     pub(super) fn parse(trak: &'a [u8], movie_timescale: u32) -> Result<Self, Uncuttable> {
         let minf = [b"mdia", b"minf"].into_iter().try_fold(trak, find).ok_or(DAMAGED)?;
@@ -101,7 +108,9 @@ impl<'a> SourceTrack<'a> {
             return Err("it refers to other files");
         }
 
-        let mut track = Self::with_tables(trak, stbl).ok_or(DAMAGED)?;
+        let mut track = content_of(trak)
+            .and_then(|content| Self::with_tables(trak, stbl, content))
+            .ok_or(DAMAGED)?;
         if track.content == Content::Audio && track.constant_size == 1 {
             let entry = find(stbl, b"stsd").and_then(|stsd| boxes(stsd.get(8..)?).next());
             let bytes = entry.and_then(|(codec, entry)| bytes_of_pcm_frame(codec, entry));
@@ -113,7 +122,7 @@ impl<'a> SourceTrack<'a> {
         Ok(track)
     }
 
-    fn with_tables(trak: &'a [u8], stbl: &'a [u8]) -> Option<Self> {
+    fn with_tables(trak: &'a [u8], stbl: &'a [u8], content: Content) -> Option<Self> {
         let stsz = find(stbl, b"stsz")?;
         let constant_size = u32_at(stsz, 4)?;
         let chunk_offsets = match find(stbl, b"stco") {
@@ -129,7 +138,7 @@ impl<'a> SourceTrack<'a> {
         Some(Self {
             trak,
             id: field_after_dates(find(trak, b"tkhd")?)?,
-            content: content_of(trak)?,
+            content,
             timescale: field_after_dates(mdhd).filter(|timescale| *timescale > 0)?,
             shift: 0,
             shown: 0..i64::MAX,

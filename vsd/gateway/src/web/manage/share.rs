@@ -20,7 +20,7 @@ use vs_wire::{
     TokenKind, TokenStatus,
     v1::{self, create_token_request::Grant},
 };
-use vsd_access::{issue::NewToken, tokens::DOWNLOAD_NOTICE};
+use vsd_access::issue::NewToken;
 use vsd_base::{
     call::Call,
     http::problem::{Reply, invalid},
@@ -63,6 +63,8 @@ pub(crate) struct ShareForm {
     /// 7 by default; with 0 the link does not expire.
     days: Option<u32>,
     download: bool,
+    /// Whether downloads keep the place of recording.
+    with_location: bool,
     /// Whom it is for, to tell links apart.
     whom: String,
     /// The only sites that may frame the player, with commas or blanks between them.
@@ -159,7 +161,7 @@ impl ShareForm {
         let v1::Video { id, title, .. } = own_video(gateway, call, name).await?;
         if self.video.len() > 1 {
             let name = match self.name.trim() {
-                "" => usual_name(&title, self.video.len()),
+                "" => usual_name(self.video.len()),
                 name => name.to_owned(),
             };
             return Ok(Target {
@@ -321,7 +323,10 @@ fn options(form: &ShareForm, target: &Target, related: &[v1::RelatedVideo]) -> M
                 input name="whom" maxlength="40" placeholder="Optional";
             }
             label.row { input type="checkbox" name="download" value="true"; "Allow downloads" }
-            p.muted.sentence { (DOWNLOAD_NOTICE) "." }
+            label.row {
+                input type="checkbox" name="with_location" value="true";
+                "Keep the place of recording in downloads"
+            }
             @if form.t > 0 {
                 label.row {
                     input type="checkbox" name="t" value=(form.t);
@@ -380,6 +385,7 @@ pub(crate) async fn create(
         lifetime,
         label,
         frame_sites: vec![form.sites.clone()],
+        with_location: form.download && form.with_location,
     };
     let (link, secret) = match form.nonce.as_str() {
         "" => gateway.access.issue(&call, new).await?,
@@ -465,6 +471,7 @@ fn line_of(link: &v1::TokenInfo) -> Markup {
                         " · does not expire"
                     }
                     @if link.scopes == ["download"] { " · with downloads" }
+                    @if link.with_location { " · with location" }
                     @if !link.frame_sites.is_empty() { " · in " (link.frame_sites.join(", ")) }
                     @if link.status() == TokenStatus::Suspended { " · suspended" }
                 }
