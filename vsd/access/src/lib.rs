@@ -29,6 +29,7 @@ pub mod invitations;
 pub mod issue;
 pub mod item_keys;
 pub mod jwt;
+pub mod local_users;
 pub mod logins;
 mod names;
 pub mod oidc;

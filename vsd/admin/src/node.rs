@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use tokio::sync::watch;
 use vs_core::id::NodeId;
+use vsd_access::local_users::LocalUsers;
 use vsd_cluster::tier::service::TierService;
 use vsd_events::service::EventService;
 use vsd_library::{
@@ -39,5 +40,6 @@ pub struct Node {
     pub thumbnails: Arc<Thumbnails>,
     pub tiers: TierService,
     pub erasure: Arc<ErasureDelay>,
+    pub local_users: Arc<LocalUsers>,
     pub uploader: Uploader,
 }

@@ -13,6 +13,7 @@ pub mod metrics;
 mod opaque_debug;
 pub mod poll;
 pub mod rpc;
+pub mod socket_owner;
 pub mod steps;
 pub mod system;
 pub mod web_address;

@@ -10,6 +10,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{ClusterId, NodeId},
 };
+use vsd_access::local_users::note_creator;
 use vsd_admin::status::disk_copies::mirror_advice;
 use vsd_base::{config::Config, system::print};
 use vsd_cluster::join::{
@@ -111,6 +112,9 @@ pub(super) async fn create_node(
     let mut data = open_data_dir(config, mode, marker.as_ref()).await?;
     admitted_in_time(members, join_cluster(&mut data, config, members)).await?;
     setup::remember(config)?;
+    note_creator(&config.node.data_dir).map_err(|error| {
+        Failure::new(ErrorCode::DataDir, "cannot write to the data directory").because(error)
+    })?;
 
     let NodeIdentity { cluster, node, .. } = data.identity;
     if let Some(marker) = &marker {

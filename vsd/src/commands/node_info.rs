@@ -8,6 +8,7 @@ use std::{
 use vs_client::{cli::file_system::FailureDomains, connect::traffic};
 use vs_core::unit::millis;
 use vs_wire::v1;
+use vsd_access::local_users::{LOCAL_USERS_CHECK, LocalUsers};
 use vsd_admin::service::FailedChecks;
 use vsd_base::config::Config;
 use vsd_cluster::{disks::keeper::DiskKeeper, journal::given_up::keeper::GivenUpKeeper};
@@ -27,12 +28,13 @@ pub(super) struct Reporters {
     pub(super) given_up: Arc<GivenUpKeeper>,
     pub(super) presence: Arc<Presence>,
     pub(super) failed_checks: FailedChecks,
+    pub(super) local_users: Arc<LocalUsers>,
 }
 
 /// What this node reports of its disks and roles.
 pub(super) fn local_node_info(
     store: &Arc<ChunkStore>,
-    Reporters { disks, given_up, presence, failed_checks }: Reporters,
+    Reporters { disks, given_up, presence, failed_checks, local_users }: Reporters,
     reserve: &Arc<MetaReserve>,
     gate: Weak<Gate>,
     config: &Config,
@@ -64,6 +66,12 @@ pub(super) fn local_node_info(
             written_bytes: stats.iter().map(|(_, stats)| stats.written_bytes).sum(),
             requests: gate.upgrade().map_or(0, |gate| gate.client_requests()),
         };
+        let mut failed_checks = failed_checks.names();
+        let is_open = gate.upgrade().is_some_and(|gate| gate.meta.tls().is_open());
+        if is_open && !local_users.refused_lately().is_empty() {
+            failed_checks.push(LOCAL_USERS_CHECK.to_owned());
+        }
+
         let disk_findings = store.findings();
         let (faults, warnings) = disk_findings.iter().partition(|finding| finding.is_fault());
         let sentences =
@@ -80,7 +88,7 @@ pub(super) fn local_node_info(
             storage_faults: sentences(faults),
             storage_warnings: sentences(warnings),
             disk_findings,
-            failed_checks: failed_checks.names(),
+            failed_checks,
             encrypts,
             gateway_url: gateway_url.clone(),
             filling_percent: store.filling_percent(),

@@ -342,6 +342,7 @@ impl RunningNode {
             given_up: given_up.clone(),
             presence: Arc::default(),
             failed_checks: FailedChecks::default(),
+            local_users: gate.logins.local_users.clone(),
         };
         let info =
             local_node_info(&store, reporters.clone(), reserve, Arc::downgrade(gate), config);

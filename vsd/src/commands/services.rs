@@ -55,7 +55,7 @@ pub(super) fn start_services(
     let Parts {
         meta,
         store,
-        reporters: Reporters { disks, given_up, presence, failed_checks },
+        reporters: Reporters { disks, given_up, presence, failed_checks, local_users },
         maintenance,
         host,
         chunks,
@@ -115,6 +115,7 @@ pub(super) fn start_services(
         tiers,
         encoder_host,
         erasure: Arc::default(),
+        local_users,
     };
     Ok((node, encoding))
 }

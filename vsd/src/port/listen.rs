@@ -145,7 +145,11 @@ async fn serve_connection(
     else {
         return;
     };
+    let was_open = tls.is_open();
+    let stranger = if was_open { gate.stranger_at(&stream).await } else { None };
+
     let (stream, transport): (NodeStream, _) = match protocol {
+        Protocol::Peer if stranger.is_some() => return,
         Protocol::Peer if port == Port::Main => {
             return gate.meta.acceptor().serve(stream, (slot, counted));
         }
@@ -168,7 +172,7 @@ async fn serve_connection(
         drop(counted);
     }
 
-    let connection = Connection { peer, transport, port, was_open: tls.is_open() };
+    let connection = Connection { peer, transport, port, was_open, stranger };
     let asked = CancellationToken::new();
     let service = service_fn(|request: Request<Incoming>| {
         asked.cancel();

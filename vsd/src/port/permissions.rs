@@ -9,6 +9,10 @@ use vsd_gateway::{dav::is_dav_path, routes::all_specs};
 /// The routes of probes, which answer plain connections too.
 pub(super) const PROBES: [&str; 4] =
     ["GET /ping", "GET /livez", "GET /readyz", "/grpc.health.v1.Health/Check"];
+/// The routes beside the probes that a library without accounts serves to every user of its machine: those for monitoring, and
+/// the styles of the page that refuses them.
+pub(super) const ROUTES_OF_STRANGERS: [&str; 4] =
+    ["GET /metrics", "GET /healthz", "GET /assets/*/*", "GET /assets/*/*/*"];
 /// The routes that a removed node still answers. The process lives and can be watched, and a lab
 /// may still end its faults.
 pub(super) const ROUTES_OF_REMOVED_NODES: [&str; 4] =
@@ -99,6 +103,7 @@ mod tests {
         for name in [
             &PROBES[..],
             &ROUTES_OF_REMOVED_NODES,
+            &ROUTES_OF_STRANGERS,
             &UPLOADS,
             &LONG,
             &INTERNAL,

@@ -11,7 +11,7 @@ use vs_core::{
     unit::{duration_in_words, human_bytes},
 };
 use vs_wire::v1;
-use vsd_access::first_login::ADMIN_TOKEN_FILE;
+use vsd_access::{first_login::ADMIN_TOKEN_FILE, local_users::LOCAL_USERS_CHECK};
 use vsd_base::{call::Call, config::Config, system::wall_ms};
 use vsd_core_engine::{maintenance::RunState, storage::Stats};
 use vsd_core_state::meta::table::{Role, renditions::EncoderKind};
@@ -59,6 +59,7 @@ pub(crate) async fn run(config: &Config, node: &Node, call: &Call, fix: bool) ->
             .push(Check::new("live", failure.what).warn_if(true, failure.hint.unwrap_or_default()));
     }
     checks.extend(security(config, node, call, fix).await);
+    checks.extend(refused_users(node));
     checks.push(election_timing(config, node).await);
     checks.extend(apps_check::run(config, node, call));
     checks.extend(sign_on_check::run(config, node).await);
@@ -292,6 +293,17 @@ async fn security(config: &Config, node: &Node, call: &Call, fix: bool) -> [Chec
             format!("once you have logged in: `rm {}`", shell_quote_path(&token)),
         ),
     ]
+}
+
+/// A warning for each user of this machine whom a library without accounts has refused lately.
+fn refused_users(node: &Node) -> Vec<Check> {
+    let refused =
+        if node.meta.tls().is_open() { node.local_users.refused_lately() } else { Vec::new() };
+    let warnings = refused.into_iter().map(|user| {
+        Check::new(LOCAL_USERS_CHECK, format!("{} was refused within the last day", user.name()))
+            .warn_if(true, user.remedy())
+    });
+    warnings.collect()
 }
 
 /// Whether the round trip to the slowest voter suits the election timeout.

@@ -20,6 +20,7 @@ use vs_wire::{
     WorkStatus,
     v1::{self, disk_finding::Kind},
 };
+use vsd_access::local_users::LOCAL_USERS_CHECK;
 use vsd_core_cluster::repair::waiting::is_waiting_list;
 use vsd_core_state::meta::{
     TableError, View,
@@ -37,7 +38,7 @@ pub(crate) const STORAGE_FAULT_REMEDY: &str = "mount or replace the disk, or rem
 
 /// The checks that fail for what an owner may have chosen, such as `--insecure`. As standing failures they would stop the
 /// heartbeat, and so hide that the machine has died.
-const CHOSEN_RISKS: [&str; 2] = ["exposure", "memory-file-system"];
+const CHOSEN_RISKS: [&str; 3] = ["exposure", "memory-file-system", LOCAL_USERS_CHECK];
 
 /// The check of `vsctl doctor` that a problem belongs to. `/healthz` lists them in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
