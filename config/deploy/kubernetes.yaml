@@ -83,6 +83,8 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
             - {name: VSD_NODE_ADVERTISE, value: "$(POD).vsd:7400"}
             - {name: VSD_GATEWAY_HTTP_LISTEN, value: "0.0.0.0:7480"}
+            # Passwords are taken only through a proxy that is named here. Narrow this to the network of your Ingress's pods.
+            - {name: VSD_GATEWAY_PROXIES, value: "10.0.0.0/8"}
             # A browser has to reach the very node that has answered its offer, so WebRTC uses a port of the machine.
             - name: VSD_LIVE_PUBLIC_ADDRESS
               valueFrom:

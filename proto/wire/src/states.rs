@@ -99,6 +99,7 @@ named_states! {
         Api = "api",
         Session = "session",
         App = "app",
+        AppPassword = "app_password",
         Screen = "screen",
         Phone = "phone",
         Join = "join",

@@ -31,7 +31,7 @@ use vs_tests::{
 };
 use vsd_core_state::access::routes::{ROUTES, find_route};
 
-const PAGE: (&str, &str) = ("accept", "text/html");
+pub(super) const PAGE: (&str, &str) = ("accept", "text/html");
 /// Each may do all that those before it may.
 const CALLERS: [&str; 5] = ["nobody", "viewer", "uploader", "operator", "admin"];
 /// What a node serves beside the `.proto` files and `openapi.json`.
@@ -45,7 +45,7 @@ const UNDESCRIBED: [&str; 6] = [
 ];
 /// Services for other nodes and of `vsd dev`, which no token reaches.
 const NOT_FOR_CLIENTS: [&str; 2] = ["/vs.v1.Peer/", "/vs.v1.Supervisor/"];
-const FORM: (&str, &str) = ("content-type", "application/x-www-form-urlencoded");
+pub(super) const FORM: (&str, &str) = ("content-type", "application/x-www-form-urlencoded");
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Verdict {
@@ -307,6 +307,7 @@ fn assert_promises(served: &[(&str, String)]) {
             "POST /login/code",
             "POST /code",
             "POST /apps",
+            "POST /apps/password",
             "POST /devices",
             "POST /logout",
             "POST /auth/logout",
@@ -661,7 +662,7 @@ fn a_link_gives_one_video_until_it_ends() {
 
 /// The `name=value` of the cookie that a response sets.
 #[track_caller]
-fn cookie_of(answer: &Answer) -> &str {
+pub(super) fn cookie_of(answer: &Answer) -> &str {
     answer
         .header("set-cookie")
         .and_then(|cookie| cookie.split(';').next())

@@ -119,7 +119,7 @@ fn a_first_start_on_a_network_is_encrypted_and_tells_how_to_log_in() {
     assert_eq!(["password=short&again=short", &form, &form].map(choose), [400, 303, 409]);
     let recorded = node.log() + &tools.shell("vsctl audit ls -o jsonl").ok().out();
     assert!(!recorded.contains(&welcome["/welcome/".len()..]), "{recorded}");
-    tools.shell("vsctl share @last").ok().says(&["gateway.http_listen"]);
+    tools.shell("vsctl share @last").ok().says(&["only works on the machine"]);
 
     // neither a restart nor `insecure` opens it again, or makes a second admin token
     node.kill();

@@ -1,11 +1,23 @@
 //! The log-ins of Jellyfin's apps. Each device has a token of its own, which is only for watching.
 
-use vs_core::{error::Failure, hash::Hash, text::sanitize, token::Secret, unit::millis};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    text::sanitize,
+    token::Secret,
+    unit::millis,
+};
 use vsd_base::{boxed, call::Call, system::wall_ms};
-use vsd_core_state::meta::table::{AccountRecord, Grant, TokenRecord};
+use vsd_core_state::meta::{
+    AccessCommand,
+    table::{AccountRecord, Grant, TokenRecord},
+};
 
 use crate::{
+    change::change,
+    device_login::approve::approver_of,
     passwords::{SESSION_LIFETIME, add_session},
+    phones::new_password,
     service::AccessService,
 };
 
@@ -13,7 +25,7 @@ use crate::{
 const LABEL_CHARS_MAX: usize = 100;
 
 impl AccessService {
-    /// Logs an app in by a password, and returns the secret of its token.
+    /// Logs an app in by an app password, or over TLS by that of the account. Returns the secret of its token.
     #[boxed]
     pub async fn log_app_in(
         &self,
@@ -22,13 +34,63 @@ impl AccessService {
         password: String,
         device: &str,
     ) -> Result<Secret, Failure> {
-        let account = self.logins.passwords.verify(&self.meta, call, name, password).await?;
+        let of_app_password = self.account_of_app_password(call, &password).await?;
+        let made_by = of_app_password.is_some().then(|| app_password_hash(&password));
+        let account = match of_app_password {
+            Some(account) => account,
+            None if call.is_confidential => {
+                self.logins.passwords.verify(&self.meta, call, name, password).await?
+            }
+            None => {
+                return Err(Failure::new(ErrorCode::Unauthenticated, "incorrect app password")
+                    .because("an account's own password is accepted only over TLS")
+                    .hint("use Quick Connect, or create an app password on the Apps page"));
+            }
+        };
 
         let secret = Secret(rand::random());
         let label: String = sanitize(device).chars().take(LABEL_CHARS_MAX).collect();
-        add_session(&self.meta, &account, app_token(secret.hash(), &account, &label)).await?;
+        let token = TokenRecord { made_by, ..app_token(secret.hash(), &account, &label) };
+        add_session(&self.meta, &account, token).await?;
         Ok(secret)
     }
+
+    /// Makes a password with which apps log in as the caller, for those that have no Quick Connect.
+    #[boxed]
+    pub async fn add_app_password(&self, call: &Call) -> Result<String, Failure> {
+        let account = approver_of(&call.caller)?;
+        let password = new_password();
+        let token = TokenRecord {
+            grant: Grant::AppPassword,
+            ..app_token(app_password_hash(&password), account, "App password")
+        };
+
+        let subject = format!("app password {} {}", token.hash.short(), account.name);
+        change(&self.meta, &call.repeatable(), AccessCommand::TokenAdd(token), subject, false)
+            .await?;
+        Ok(password)
+    }
+
+    /// The account whose valid app password this is. The password alone tells that, so the name does not matter.
+    async fn account_of_app_password(
+        &self,
+        call: &Call,
+        password: &str,
+    ) -> Result<Option<AccountRecord>, Failure> {
+        let state = self.meta.freshest().await;
+        let token = state.view().token(app_password_hash(password))?;
+        let valid = token.filter(|token| {
+            token.grant == Grant::AppPassword && token.ended_ms(wall_ms()).is_none()
+        });
+        let Some(id) = valid.and_then(|token| token.account) else { return Ok(None) };
+
+        Ok(state.view().account(id)?.inspect(|account| call.audit(&account.name)))
+    }
+}
+
+/// Returns the key of the token for an app password, which is random enough to need no slow hash.
+fn app_password_hash(password: &str) -> Hash {
+    Hash::of(format!("app {}", password.trim()).as_bytes())
 }
 
 /// The token of an app. These apps cannot renew one, so it does not expire. That of a person from

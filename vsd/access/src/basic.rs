@@ -59,6 +59,15 @@ impl BasicLogins {
             return Ok(Some(Credential::Phone(of_phone)));
         }
 
+        if !call.is_confidential {
+            return Err(Failure::new(
+                ErrorCode::Unauthenticated,
+                "incorrect phone password or token",
+            )
+            .because("an account's own password is accepted only over TLS")
+            .hint("use a password from the Phones page, or the library's https address"));
+        }
+
         // The account may have been given the same password again, which has another hash.
         let key = Hash::of(&[&self.salt, format!("{name}:{password}").as_bytes()].concat());
         if let Some(known) = self.checked.get(&key).await

@@ -193,7 +193,11 @@ impl Credential {
                 !is_link
                     && !matches!(
                         grant,
-                        Grant::Invitation | Grant::App | Grant::Screen { .. } | Grant::Phone { .. }
+                        Grant::Invitation
+                            | Grant::App
+                            | Grant::AppPassword
+                            | Grant::Screen { .. }
+                            | Grant::Phone { .. }
                     )
             }
             Self::Phone(_) => matches!(grant, Grant::Phone { .. }),

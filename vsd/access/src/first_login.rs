@@ -62,7 +62,7 @@ pub(crate) async fn invite_owner(
     };
     meta.change_as_node(AccessCommand::TokenAdd(invitation)).await?;
 
-    let base = WebAddress::new(config).link_base(&Call::default(), true);
+    let base = WebAddress::new(config).confidential_base(&Call::default());
     let link = base.invitation(secret);
     if std::io::stderr().is_terminal() {
         eprintln!(
@@ -74,8 +74,12 @@ pub(crate) async fn invite_owner(
             "to choose your password in a browser, open the link in {file} within 24 hours"
         );
     }
-    if let Some(caveat) = base.caveat.filter(|caveat| *caveat != Caveat::OnlyInThisNetwork) {
-        tracing::warn!("{caveat}");
+    match base.caveat {
+        Some(caveat @ Caveat::UnknownCertificate) => {
+            tracing::warn!("{}; choose “Advanced” there and continue", caveat.what())
+        }
+        Some(caveat @ Caveat::OnlyOnThisMachine) => tracing::warn!("{caveat}"),
+        Some(Caveat::OnlyInThisNetwork) | None => {}
     }
     Ok(())
 }

@@ -16,7 +16,6 @@ use crate::{
     device_login::code::Code,
     groups::GroupAction,
     service::AccessService,
-    tokens,
 };
 
 /// Strangers can call `Access/Login`, so the requests of this service are kept short.
@@ -118,7 +117,7 @@ impl Access for AccessService {
 
     async fn create_token(&self, request: Request<v1::CreateTokenRequest>) -> Reply<v1::TokenInfo> {
         let (call, request) = split(request)?;
-        reply(tokens::create(&self.meta, &self.library, &call, request).await)
+        reply(self.add_token(&call, request).await)
     }
 
     async fn list_tokens(

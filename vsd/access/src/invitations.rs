@@ -1,18 +1,24 @@
-//! Invitations: links with which somebody chooses the password of an account, once.
+//! Invitations: links with which somebody chooses the password of an account, or logs one browser in without it, once.
+
+use std::time::Duration;
 
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     token::Secret,
+    unit::millis,
 };
 use vsd_base::{boxed, call::Call, system::wall_ms};
 use vsd_core_state::meta::{
     AccessCommand,
-    table::{AccountRecord, Grant},
+    table::{AccountRecord, Grant, TokenRecord},
 };
 use vsd_meta::Meta;
 
-use crate::passwords::hash_password;
+use crate::{device_login::seats::SEAT_LIFETIME, passwords::hash_of_new_password};
+
+/// How long a login by an invitation lasts. It is long, since its owner has no password to log in with again.
+pub const INVITED_LIFETIME: Duration = SEAT_LIFETIME;
 
 /// An invitation that was open a moment ago.
 #[derive(Debug)]
@@ -39,6 +45,27 @@ impl Invitation {
         Ok(Self { account: state.view().account(account)?.ok_or_else(ended)?, hash })
     }
 
+    /// Logs a browser in and sets no password, for a connection that cannot carry one. Returns the secret of the session.
+    #[boxed]
+    pub async fn log_in(&self, meta: &Meta, call: &Call) -> Result<Secret, Failure> {
+        let secret = Secret(rand::random());
+        let session = TokenRecord {
+            expires_ms: Some(wall_ms() + millis(INVITED_LIFETIME)),
+            is_plain: true,
+            ..TokenRecord::new(
+                secret.hash(),
+                Grant::Session,
+                Some(self.account.id),
+                "browser, by an invitation",
+            )
+        };
+
+        call.audit(format!("{}, login by invitation {}", self.account.name, self.hash.short()));
+        meta.change(call, AccessCommand::InvitationLogin { hash: self.hash, session }, false)
+            .await?;
+        Ok(secret)
+    }
+
     /// Sets the password, and returns the account with it.
     pub async fn accept(
         &self,
@@ -46,15 +73,7 @@ impl Invitation {
         call: &Call,
         password: String,
     ) -> Result<AccountRecord, Failure> {
-        if !call.may_set_password() {
-            return Err(Failure::new(
-                ErrorCode::Conflict,
-                "passwords require TLS outside the local network",
-            )
-            .hint("ask for an invitation link that starts with https"));
-        }
-
-        let password_hash = hash_password(password).await?;
+        let password_hash = hash_of_new_password(call, password).await?;
         let account =
             AccountRecord { password_hash: Some(password_hash.clone()), ..self.account.clone() };
 

@@ -4,9 +4,12 @@ use std::time::Duration;
 
 use prost::Message;
 use vs_core::{codec, error::Failure, hash::Hash, token::Secret, unit::millis};
-use vs_wire::v1::{self, create_token_request::Grant};
-use vsd_base::{boxed, call::Call, web_address::LinkBase};
-use vsd_core_state::meta::table::TlsStage;
+use vs_wire::{
+    TokenKind,
+    v1::{self, create_token_request::Grant},
+};
+use vsd_base::{boxed, call::Call, rpc::find_account, web_address::LinkBase};
+use vsd_core_state::meta::table::{AccountRole, TlsStage};
 
 use crate::{
     service::AccessService,
@@ -22,6 +25,8 @@ pub struct NewToken {
     pub label: String,
     /// The only sites that may frame the player of a link.
     pub frame_sites: Vec<String>,
+    /// Whether a link's downloads keep the place of recording.
+    pub with_location: bool,
 }
 
 impl NewToken {
@@ -32,6 +37,7 @@ impl NewToken {
             grant: Some(self.grant),
             label: self.label,
             frame_sites: self.frame_sites,
+            with_location: self.with_location,
             ..Default::default()
         }
     }
@@ -41,6 +47,33 @@ impl AccessService {
     /// What the links begin with that this caller hands to others.
     pub fn link_base(&self, call: &Call) -> LinkBase {
         self.web_address.link_base(call, self.meta.tls().authority().is_some())
+    }
+
+    /// What the link of an invitation begins with. Whoever reads it on the network could choose the account's password, so that
+    /// of an operator or an admin always has TLS.
+    pub fn invitation_base(&self, call: &Call, account: &str) -> Result<LinkBase, Failure> {
+        let invited = find_account(&self.meta.local().view(), account)?;
+        Ok(if invited.role > AccountRole::Editor {
+            self.web_address.confidential_base(call)
+        } else {
+            self.link_base(call)
+        })
+    }
+
+    /// Makes a token, a link or an invitation for a client that has drawn its secret.
+    #[boxed]
+    pub(crate) async fn add_token(
+        &self,
+        call: &Call,
+        request: v1::CreateTokenRequest,
+    ) -> Result<v1::TokenInfo, Failure> {
+        let mut info = tokens::create(&self.meta, &self.library, call, request).await?;
+        if info.kind() == TokenKind::Invitation {
+            let LinkBase { url, caveat } = self.invitation_base(call, &info.account)?;
+            info.web_url = url;
+            info.web_warning = caveat.map(|caveat| caveat.to_string()).unwrap_or_default();
+        }
+        Ok(info)
     }
 
     /// Makes a link or an invitation for a page, which cannot draw a secret itself.

@@ -21,6 +21,7 @@ use crate::{
         check::{Unverified, refused},
         cluster_key::ClusterKey,
     },
+    local_users::LocalUsers,
     oidc::{person::Person, provider::Provider},
     passwords::Passwords,
     registration::Registrations,
@@ -34,6 +35,7 @@ const VERIFIED_MAX: u64 = 20_000;
 
 #[derive(Debug)]
 pub struct Logins {
+    pub local_users: Arc<LocalUsers>,
     pub passwords: Arc<Passwords>,
     pub registrations: Registrations,
     pub devices: DeviceLogins,
@@ -46,6 +48,7 @@ impl Logins {
     pub fn new(config: &Config) -> Result<Self, Failure> {
         Ok(Self {
             passwords: Arc::new(Passwords::new(config.limits.failed_logins_per_min)),
+            local_users: Arc::new(LocalUsers::new(config)),
             registrations: Registrations::new(),
             devices: DeviceLogins::default(),
             provider: Provider::of(config)?,
@@ -105,6 +108,7 @@ impl Logins {
         let secret = Secret(rand::random());
         let session = TokenRecord {
             expires_ms: Some(wall_ms() + millis(SIGN_ON_LIFETIME)),
+            is_plain: !call.is_confidential,
             ..TokenRecord::new(secret.hash(), Grant::Session, Some(account.id), "single sign-on")
         };
         meta.change_as_node(AccessCommand::TokenAdd(session)).await?;

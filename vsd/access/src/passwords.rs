@@ -99,6 +99,8 @@ impl Passwords {
         name: &str,
         password: String,
     ) -> Result<AccountRecord, Failure> {
+        call.check_may_carry_password()?;
+
         let account = meta.freshest().await.view().account_called(name.trim())?;
         // All ways to write the name of an account share its limit of wrong passwords.
         let name = account.as_ref().map_or_else(|| fold(name.trim()), |it| it.name.clone());
@@ -223,10 +225,7 @@ pub(crate) async fn hash_password(password: String) -> Result<String, Failure> {
 
 /// Validates and hashes a password that a caller sets. Fails if the connection is not secure enough for passwords.
 pub(crate) async fn hash_of_new_password(call: &Call, password: String) -> Result<String, Failure> {
-    if !call.may_set_password() {
-        let failure = Failure::new(ErrorCode::Conflict, "passwords require TLS");
-        return Err(failure.hint("vsctl cluster secure"));
-    }
+    call.check_may_carry_password()?;
     hash_password(password).await
 }
 

@@ -175,7 +175,7 @@ fn check_new_phone(account: &AccountRecord, name: &str) -> Result<(), Failure> {
     Ok(())
 }
 
-fn new_password() -> String {
+pub(crate) fn new_password() -> String {
     let groups: [String; GROUPS] = std::array::from_fn(|_| {
         (0..GROUP_LETTERS)
             .map(|_| char::from(LETTERS[rand::random_range(..LETTERS.len())]))

@@ -9,6 +9,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use vs_core::token::Secret;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::AccountId,
@@ -115,6 +116,20 @@ impl Registrations {
             self.invited.fetch_add(1, Relaxed);
         }
         Ok(account)
+    }
+
+    /// Logs a browser in by an invitation, and returns the secret of its session.
+    pub async fn log_in(
+        &self,
+        meta: &Meta,
+        call: &Call,
+        invitation: &Invitation,
+    ) -> Result<Secret, Failure> {
+        let session = invitation.log_in(meta, call).await?;
+        if invitation.account.password_hash.is_none() {
+            self.invited.fetch_add(1, Relaxed);
+        }
+        Ok(session)
     }
 
     pub(crate) fn count_first_sign_on(&self) {

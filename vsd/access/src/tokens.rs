@@ -39,10 +39,6 @@ use vsd_meta::Meta;
 
 use crate::{change::change, service::AccessService};
 
-/// What the maker of a link with downloads should know.
-pub const DOWNLOAD_NOTICE: &str =
-    "a downloaded file may reveal where it was recorded, such as its GPS position";
-
 /// Parses the hash of a secret, as a client has sent it.
 pub(crate) fn secret_hash(sent: &[u8]) -> Result<Hash, Failure> {
     vs_wire::hash_from_wire(sent)
@@ -60,6 +56,7 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
             account.as_ref().map(|account| names(&account.role.scopes())).unwrap_or_default(),
         ),
         Grant::App => ("app", vec!["watch".to_owned()]),
+        Grant::AppPassword => ("app_password", vec!["watch".to_owned()]),
         Grant::Screen { .. } => ("screen", vec!["watch".to_owned()]),
         Grant::Phone { .. } => ("phone", vec!["add".to_owned()]),
         Grant::Invitation => ("invitation", vec!["password".to_owned()]),
@@ -98,6 +95,7 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
         },
         ended_links: Vec::new(),
         withheld_videos: u32::try_from(token.withheld.len()).unwrap_or(u32::MAX),
+        with_location: token.keeps_location,
         hides_private: token.hides_private,
         has_pin: matches!(token.grant, Grant::Screen { pin: Some(_) }),
         folder: match &token.grant {
@@ -113,6 +111,8 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
             _ => String::new(),
         },
         notices: Vec::new(),
+        web_url: String::new(),
+        web_warning: String::new(),
         frame_sites: token.frame_sites.iter().map(FrameSite::to_string).collect(),
     })
 }
@@ -219,10 +219,14 @@ async fn add(
     let Some(asked) = request.grant else {
         return Err(Failure::new(ErrorCode::Invalid, "the kind of token is missing"));
     };
-    let ResolvedGrant { grant, account, name, mut notices } =
+    let ResolvedGrant { grant, account, name, notices } =
         granted(&view, library, caller, asked).await?;
-    if grant.is_link_with_downloads() {
-        notices.push(DOWNLOAD_NOTICE.to_owned());
+    if request.with_location && !grant.is_link_with_downloads() {
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            "only a link with downloads can include the location",
+        )
+        .because("a video that is only played never tells where it was recorded"));
     }
 
     let label = if request.label.is_empty() { name } else { request.label };
@@ -244,6 +248,7 @@ async fn add(
         made_by: if notes_maker { maker.map(|maker| maker.token.hash) } else { None },
         created_ms: now_ms,
         frame_sites,
+        keeps_location: request.with_location,
         ..TokenRecord::new(secret_hash(&request.secret_sha256)?, grant, account, &label)
     };
 
@@ -291,6 +296,10 @@ async fn granted(
             caller.require(Need::Scope(Scope::Admin))?;
             check_not_from_provider(caller, "create an invitation")?;
             token(Grant::Invitation, Some(find_account(view, &invitation.account)?.id))
+        }
+        Asked::Api(_) if caller.is_plain() => {
+            Err(Failure::new(ErrorCode::Denied, "a login without TLS cannot create tokens")
+                .hint("use your password: `vsctl login --user NAME`"))
         }
         Asked::Api(api) => {
             let account = account_of_api_token(view, caller, &api.account)?;
@@ -515,7 +524,10 @@ impl AccessService {
             to_wire(&state.view(), &TokenRecord { revoked_ms: Some(wall_ms()), ..token.clone() })?;
 
         let hash = token.hash;
-        let command = if request.ends_links.unwrap_or(!is_logout(&call.caller, token)) {
+        // The apps that have logged in with an app password always end with it.
+        let ends_what_it_made = token.grant == Grant::AppPassword
+            || request.ends_links.unwrap_or(!is_logout(&call.caller, token));
+        let command = if ends_what_it_made {
             let all = state.view().tokens()?;
             let links = all
                 .iter()

@@ -9,6 +9,7 @@ use std::{
 };
 
 use axum::http::uri::Authority;
+use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1::Consistency;
 use vsd_core_state::{access::caller::Caller, meta::table::ClientId};
 
@@ -34,6 +35,9 @@ pub struct Call {
     pub from: Option<IpAddr>,
     /// Whether the caller uses TLS, to this node or to the proxy in front of it.
     pub uses_tls: bool,
+    /// Whether nobody on the network can read the request: it uses TLS, stays within this machine, or comes through a VPN
+    /// that the owner has named.
+    pub is_confidential: bool,
     /// Whether the request arrived at `gateway.http_listen`.
     pub is_on_web_port: bool,
     /// The host and port that the caller has asked for.
@@ -54,6 +58,7 @@ impl Default for Call {
             caller: Caller::Unauthenticated,
             from: None,
             uses_tls: false,
+            is_confidential: false,
             is_on_web_port: false,
             host: None,
             link: None,
@@ -67,13 +72,17 @@ impl Default for Call {
 impl Call {
     /// A call whose caller is not known yet.
     pub fn arriving(from: IpAddr, uses_tls: bool) -> Self {
-        Self { from: Some(from), uses_tls, ..Self::default() }
+        Self { from: Some(from), uses_tls, is_confidential: uses_tls, ..Self::default() }
     }
 
-    /// Whether the connection may carry a new password: it uses TLS, or reaches the web port from a
-    /// private network.
-    pub fn may_set_password(&self) -> bool {
-        self.uses_tls || (self.is_on_web_port && self.from.is_some_and(is_private))
+    /// Refuses an account's password that others could have read, so that nobody gets used to sending one that way.
+    pub fn check_may_carry_password(&self) -> Result<(), Failure> {
+        if self.is_confidential {
+            return Ok(());
+        }
+        Err(Failure::new(ErrorCode::Denied, "passwords require TLS")
+            .because("others on the network could read this connection")
+            .hint("use the library's https address, or list your proxy in gateway.proxies"))
     }
 
     /// Puts the call into the audit log, with what it changes. Call this before the change. The

@@ -65,8 +65,7 @@ impl Caveat {
     pub fn remedy(self) -> &'static str {
         match self {
             Self::OnlyOnThisMachine => {
-                "start the server with `--listen 0.0.0.0:7400 --set \
-                 gateway.http_listen=0.0.0.0:7480`, or set `gateway.url` to your proxy"
+                "start the server with `--listen 0.0.0.0:7400`, or set `gateway.url` to your proxy"
             }
             Self::OnlyInThisNetwork => "for remote access, use a proxy and set `gateway.url`",
             Self::UnknownCertificate => {
@@ -130,6 +129,29 @@ impl WebAddress {
             None
         };
         LinkBase { url, caveat }
+    }
+
+    /// Like [`Self::link_base`], for a link that leads to a password. It never leads to another machine's plain port.
+    pub fn confidential_base(&self, call: &Call) -> LinkBase {
+        let usual = self.link_base(call, true);
+        if usual.url.starts_with("https:") || usual.caveat == Some(Caveat::OnlyOnThisMachine) {
+            return usual;
+        }
+
+        // The host that the usual links name reaches the main port too, if that listens on all addresses.
+        let usual: Uri = usual.url.parse().unwrap_or_default();
+        let address = match usual.host() {
+            Some(host) if self.main_port.ip().is_unspecified() => {
+                format!("{host}:{}", self.main_port.port())
+            }
+            _ => self.outside_address(self.main_port),
+        };
+        let caveat = if self.main_port.ip().is_loopback() {
+            Some(Caveat::OnlyOnThisMachine)
+        } else {
+            (!self.has_own_certificate).then_some(Caveat::UnknownCertificate)
+        };
+        LinkBase { url: format!("https://{address}"), caveat }
     }
 
     /// What to type into one of Jellyfin's apps. `used_host` is the name or address at which

@@ -15,10 +15,11 @@ use axum::{
     response::{IntoResponse, Redirect, Response},
 };
 use ipnet::IpNet;
+use tokio::{net::TcpStream, task::spawn_blocking};
 use tower::ServiceExt;
 use vs_core::error::{ErrorCode, Failure};
 use vs_wire::{failure_from_status, status_from_failure};
-use vsd_access::logins::Logins;
+use vsd_access::{local_users::Stranger, logins::Logins};
 use vsd_base::{
     call::Call,
     concurrency_limit::{ConcurrencyLimit, ConcurrencyPermit},
@@ -28,6 +29,7 @@ use vsd_base::{
         request::{header_text, host_of, wants_page},
     },
     metrics::Metrics,
+    socket_owner::socket_owner,
 };
 use vsd_core_state::access::limits::address_group;
 use vsd_gateway::{aliases, dav, tus};
@@ -37,7 +39,7 @@ use vsd_store::storage::http::CACHE_FOR_EVER;
 
 use super::{
     audit_entry::PendingEntry,
-    identify::{Connection, Port},
+    identify::{Connection, Port, is_confidential},
     linger::lingering,
     metered::metered,
     pass::{Pass, Rules, with_path},
@@ -68,6 +70,7 @@ pub(crate) struct Gate {
     pub(crate) routers: OnceLock<Routers>,
     rules: Arc<Rules>,
     proxies: Vec<IpNet>,
+    vpn: Vec<IpNet>,
     connections: ConcurrencyLimit<IpAddr>,
     service_levels: ServiceLevels,
 }
@@ -81,6 +84,12 @@ impl Gate {
             meta,
             routers: OnceLock::new(),
             proxies: proxies.collect(),
+            vpn: config
+                .gateway
+                .vpn_networks
+                .iter()
+                .filter_map(|network| parse_network(network))
+                .collect(),
             connections: ConcurrencyLimit::new(config.limits.address_connections),
             service_levels: ServiceLevels::default(),
         }
@@ -102,6 +111,21 @@ impl Gate {
             return Err(());
         }
         Ok(counted)
+    }
+
+    /// Returns the user who has made a connection to a loopback address, unless a library without accounts serves them.
+    pub(super) async fn stranger_at(&self, stream: &TcpStream) -> Option<Stranger> {
+        let (Ok(client), Ok(server)) = (stream.peer_addr(), stream.local_addr()) else {
+            return Some(Stranger::Unknown);
+        };
+        // A client can choose its own address, but not the one that the node listens on.
+        if self.rules.is_insecure || !server.ip().to_canonical().is_loopback() {
+            return None;
+        }
+
+        let users = self.logins.local_users.clone();
+        let asked = spawn_blocking(move || users.stranger(socket_owner(client, server)));
+        asked.await.unwrap_or(Some(Stranger::Unknown))
     }
 
     pub(crate) fn client_requests(&self) -> u64 {
@@ -137,6 +161,7 @@ impl Gate {
 
         let (from, uses_tls) = connection.origin(request.headers(), &self.proxies);
         let mut call = Call::arriving(from, uses_tls);
+        call.is_confidential = is_confidential(request.headers(), from, uses_tls, &self.vpn);
         call.is_on_web_port = connection.port == Port::Web;
         call.host = host_of(&request).and_then(|host| host.parse().ok());
         let mut pass = Pass::new(self.rules.clone(), address_group(from));

@@ -8,6 +8,7 @@ use axum::{
 };
 use ipnet::IpNet;
 use vs_core::error::{ErrorCode, Failure};
+use vsd_access::local_users::Stranger;
 use vsd_base::http::request::{header_text, host_of, name_of};
 use vsd_meta::tls::node::Transport;
 
@@ -33,6 +34,8 @@ pub(super) struct Connection {
     pub(super) port: Port,
     /// Whether the library required no tokens when the connection was made.
     pub(super) was_open: bool,
+    /// The user of this machine who has made it, if that user needs a token even in a library without accounts.
+    pub(super) stranger: Option<Stranger>,
 }
 
 impl Connection {
@@ -63,6 +66,19 @@ impl Connection {
             if is_proxy(&self.peer) { header_text(headers, "x-forwarded-proto") } else { None };
         (from, scheme.map_or(self.transport != Transport::Plain, |scheme| scheme == "https"))
     }
+}
+
+/// Whether nobody can read a request on its way from `from`. A proxy on this machine may itself be reached in clear.
+pub(super) fn is_confidential(
+    headers: &HeaderMap,
+    from: IpAddr,
+    uses_tls: bool,
+    vpn: &[IpNet],
+) -> bool {
+    let is_forwarded = FORWARDING_HEADERS.into_iter().any(|name| headers.contains_key(name));
+    uses_tls
+        || (from.is_loopback() && !is_forwarded)
+        || vpn.iter().any(|network| network.contains(&from))
 }
 
 /// Refuses a request that has come through a proxy. A library without accounts is safe on loopback

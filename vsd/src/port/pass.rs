@@ -27,7 +27,7 @@ use vsd_core_state::{
         caller::{Caller, LOGIN_HINT},
         routes::Need,
     },
-    meta::table::Grant,
+    meta::table::{Grant, Scope},
 };
 use vsd_gateway::routes::hint_for_unknown_route;
 use vsd_jellyfin::admission::Claim;
@@ -38,7 +38,9 @@ use super::{
     identify::{Connection, Port, check_not_proxied},
     limits::Limits,
     metered::Meter,
-    permissions::{DAV, PROBES, ROUTES_OF_REMOVED_NODES, UPLOADS, WEBRTC, permission_for},
+    permissions::{
+        DAV, PROBES, ROUTES_OF_REMOVED_NODES, ROUTES_OF_STRANGERS, UPLOADS, WEBRTC, permission_for,
+    },
 };
 
 const NO_ROUTE: &str = "no route";
@@ -49,7 +51,7 @@ const LIMITED_FRAME_BYTES: usize = 32 << 10;
 pub(super) struct Rules {
     pub(super) meta: Meta,
     /// `node.insecure`.
-    is_insecure: bool,
+    pub(super) is_insecure: bool,
     is_web_port_local: bool,
     own_hosts: Vec<String>,
     tokens: Limits<Hash>,
@@ -221,6 +223,7 @@ impl Pass {
         if matches!(shown, Ok(None)) && self.rules.is_open_to(connection) {
             if !self.rules.is_insecure && !is_probe {
                 check_not_proxied(request, &self.rules.own_hosts)?;
+                self.check_local_user(connection)?;
             }
             call.caller = Caller::AuthDisabled;
             return Ok(());
@@ -271,7 +274,21 @@ impl Pass {
     async fn find_caller(&self, call: &mut Call) -> Result<(), Failure> {
         let Some(credential) = self.credential else { return Ok(()) };
         call.caller = self.authenticate(credential).await?;
+
+        // Metrics are an operator's, but change nothing and show no video.
+        if !call.is_confidential && self.need != Need::Scope(Scope::Metrics) {
+            call.caller.mark_as_plain();
+        }
         self.rules.tokens.count_request(credential.hash())
+    }
+
+    fn check_local_user(&self, connection: Connection) -> Result<(), Failure> {
+        match connection.stranger {
+            Some(stranger) if !ROUTES_OF_STRANGERS.contains(&self.route) => {
+                Err(self.rules.logins.local_users.refuse(stranger))
+            }
+            _ => Ok(()),
+        }
     }
 
     fn check_member(&self, node: NodeId) -> Result<(), Failure> {

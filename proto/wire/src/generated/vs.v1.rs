@@ -4277,8 +4277,9 @@ pub struct ApproveLoginRequest {
     pub account: ::prost::alloc::string::String,
     #[prost(bool, tag = "3")]
     pub dry_run: bool,
-    #[prost(enumeration = "DeviceRights", tag = "4")]
-    pub rights: i32,
+    /// Absent: it only watches, and hides private videos.
+    #[prost(enumeration = "DeviceRights", optional, tag = "4")]
+    pub rights: ::core::option::Option<i32>,
     /// What a browser that only watches has to send in order to switch to this account.
     #[prost(string, tag = "5")]
     pub pin: ::prost::alloc::string::String,
@@ -4328,6 +4329,9 @@ pub struct WaitingDevice {
     /// As in LoginApproval.
     #[prost(bool, tag = "5")]
     pub is_app: bool,
+    /// Whether it has asked over a connection that others can read.
+    #[prost(bool, tag = "6")]
+    pub is_plain: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Account {
@@ -4469,6 +4473,9 @@ pub struct CreateTokenRequest {
     /// For a link: the only sites that may frame its player, such as `<https://school.example`.>
     #[prost(string, repeated, tag = "11")]
     pub frame_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// For a link with downloads: they keep the place of recording, which is otherwise removed.
+    #[prost(bool, tag = "14")]
+    pub with_location: bool,
     #[prost(oneof = "create_token_request::Grant", tags = "4, 5, 6, 8, 9, 10, 12, 13")]
     pub grant: ::core::option::Option<create_token_request::Grant>,
 }
@@ -4549,7 +4556,7 @@ pub struct TokenInfo {
     /// The beginning of its SHA-256, which is no secret.
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
-    /// api, session, app, invitation, join or link.
+    /// api, session, screen, app, app_password, phone, invitation, join or link.
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
     /// valid, expired, revoked or used. A link is suspended while its account may not share its video, and after a restore.
@@ -4593,6 +4600,15 @@ pub struct TokenInfo {
     /// For a link: how many videos of its playlist or channel it leaves out, because they were restricted later.
     #[prost(uint32, tag = "18")]
     pub withheld_videos: u32,
+    /// For a link: its downloads keep the place of recording.
+    #[prost(bool, tag = "19")]
+    pub with_location: bool,
+    /// Only when an invitation is made: what its link begins with, and why that may not simply open. They take the place of those
+    /// in Identity.
+    #[prost(string, tag = "20")]
+    pub web_url: ::prost::alloc::string::String,
+    #[prost(string, tag = "21")]
+    pub web_warning: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTokensRequest {}
@@ -15972,7 +15988,7 @@ pub struct CreatePlaylistRequest {
     /// At most 200 characters.
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
-    /// Absent: every account.
+    /// Who sees it beside its owner. Absent: nobody.
     #[prost(message, optional, tag = "2")]
     pub viewers: ::core::option::Option<Viewers>,
     /// What a program makes it of; at most 500 characters. If the caller has a playlist of this source, that is returned.
@@ -15984,6 +16000,9 @@ pub struct CreatePlaylistRequest {
     /// Makes the playlist that a `VideosLinkGrant` would, for a library without accounts. `source` is then any new text.
     #[prost(string, repeated, tag = "5")]
     pub videos_to_share: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Shows it to every account, in place of `viewers`.
+    #[prost(bool, tag = "6")]
+    pub everyone: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ChangePlaylistRequest {
@@ -18820,7 +18839,7 @@ pub struct AddChannelRequest {
     pub key_sha256: ::prost::alloc::vec::Vec<u8>,
     #[prost(bool, tag = "7")]
     pub dry_run: bool,
-    /// Who may write beside its streams. Absent: accounts in a folder with viewers, and otherwise everyone.
+    /// Who may write beside its streams. Absent: accounts if it is private or in a folder with viewers, and otherwise everyone.
     #[prost(enumeration = "ChatMode", optional, tag = "8")]
     pub chat: ::core::option::Option<i32>,
 }

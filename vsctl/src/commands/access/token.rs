@@ -112,13 +112,22 @@ pub(super) struct NewToken {
     pub(super) label: Option<String>,
     /// The only sites that may frame the player of a link.
     pub(super) frame_sites: Vec<String>,
+    /// Whether a link's downloads keep the place of recording.
+    pub(super) with_location: bool,
     /// With this title of its frame, the HTML for another site is printed in place of a link.
     pub(super) embed_title: Option<String>,
 }
 
 impl NewToken {
     pub(super) fn new(grant: Grant, lifetime: Lifetime) -> Self {
-        Self { grant, lifetime, label: None, frame_sites: Vec::new(), embed_title: None }
+        Self {
+            grant,
+            lifetime,
+            label: None,
+            frame_sites: Vec::new(),
+            with_location: false,
+            embed_title: None,
+        }
     }
 }
 
@@ -182,13 +191,20 @@ pub(crate) async fn create_join_token(lifetime: Duration, app: &App) -> Result<T
 /// Makes a token or a link, and prints it. The server gets only the hash of its secret. `usage`
 /// tells the user what to do with it.
 pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Result<Exit> {
-    let NewToken { grant, lifetime: Lifetime(lifetime_ms), label, frame_sites, embed_title } = new;
+    let NewToken {
+        grant,
+        lifetime: Lifetime(lifetime_ms),
+        label,
+        frame_sites,
+        with_location,
+        embed_title,
+    } = new;
     TOKENS.check(&app.style)?;
 
     let identity = identity(app).await?;
     let secret = Secret(rand::random());
     let token = token_of(&identity, secret)?;
-    let link = match grant {
+    let link_path = match grant {
         Grant::Link(_)
         | Grant::FolderLink(_)
         | Grant::ChannelLink(_)
@@ -197,10 +213,6 @@ pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Res
         Grant::Invitation(_) => Some("welcome"),
         Grant::Api(_) | Grant::Join(_) => None,
     };
-    let link = link.map(|path| format!("{}/{path}/{}", identity.web_url, secret.reveal()));
-    let shown = link.clone().unwrap_or_else(|| token.reveal());
-    let embed_html =
-        embed_title.map(|title| iframe_html(&format!("{shown}/embed"), &title, PlayerSize::USUAL));
 
     let makes_playlist = matches!(grant, Grant::VideosLink(_)) && !app.dry_run;
     let has_label = label.is_some();
@@ -210,10 +222,21 @@ pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Res
         lifetime_ms,
         grant: Some(grant),
         frame_sites,
+        with_location,
         dry_run: app.dry_run,
     };
     app.check_cluster_version().await?;
     let info = app.query(request, rpc!(access.create_token)).await?;
+
+    let (web_url, web_warning) = if info.web_url.is_empty() {
+        (&identity.web_url, &identity.web_warning)
+    } else {
+        (&info.web_url, &info.web_warning)
+    };
+    let link = link_path.map(|path| format!("{web_url}/{path}/{}", secret.reveal()));
+    let shown = link.clone().unwrap_or_else(|| token.reveal());
+    let embed_html =
+        embed_title.map(|title| iframe_html(&format!("{shown}/embed"), &title, PlayerSize::USUAL));
 
     let ends = info.expires_at_ms.map_or("does not expire".to_owned(), |at_ms| {
         format!("expires {}", human::when(&app.style, at_ms))
@@ -234,8 +257,8 @@ pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Res
     if let Some(link) = link
         && !app.dry_run
     {
-        if !identity.web_warning.is_empty() {
-            app.ui.message(&format!("! {}", sanitize(&identity.web_warning)));
+        if !web_warning.is_empty() {
+            app.ui.message(&format!("! {}", sanitize(web_warning)));
         }
         if embed_html.is_none() && app.style.is_plain() && std::io::stderr().is_terminal() {
             app.ui.message(&qr::draw(&link, app.style.color));
@@ -262,6 +285,7 @@ fn noun(info: &v1::TokenInfo) -> &str {
     match info.kind() {
         TokenKind::Api => "token",
         TokenKind::App => "app token",
+        TokenKind::AppPassword => "app password",
         TokenKind::Join => "join token",
         TokenKind::Invitation => "one-time link",
         _ => &info.kind,

@@ -93,6 +93,9 @@ impl AccessService {
             )
         };
         token.hides_private = rights == DeviceRights::Watch;
+        // Whoever has read the secret of the device, or that of the approver, must not gain rights here.
+        token.is_plain =
+            token.grant == Grant::Session && (device.is_plain || call.caller.is_plain());
 
         let expires_at_ms = token.expires_ms.unwrap_or(0);
 
@@ -148,7 +151,7 @@ impl AccessService {
 
 /// A session has all scopes and outlives the token that confirms it, so only those may confirm who
 /// may also make tokens.
-fn approver_of(caller: &Caller) -> Result<&AccountRecord, Failure> {
+pub(crate) fn approver_of(caller: &Caller) -> Result<&AccountRecord, Failure> {
     let holder = caller.holder().ok_or(Rejection::from(Reason::NotSecured))?;
     check_not_from_provider(caller, "log in a device")?;
     if !manages_tokens(caller) {
@@ -172,7 +175,9 @@ fn expiry_for(account: &AccountRecord, approver: &Caller, lifetime: Duration) ->
 
 fn checked_rights(request: &v1::ApproveLoginRequest) -> Result<DeviceRights, Failure> {
     // The rights of a later release must not be taken for all rights.
-    let rights = DeviceRights::try_from(request.rights)
+    let rights = request
+        .rights
+        .map_or(Ok(DeviceRights::Watch), DeviceRights::try_from)
         .map_err(|_| Failure::new(ErrorCode::Invalid, "unknown device permissions"))?;
 
     let pin = &request.pin;

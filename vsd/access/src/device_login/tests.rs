@@ -80,6 +80,7 @@ impl Household {
     /// Has the TV poll at `now_ms`, with a ticket that it got at `asked_at_ms`.
     fn poll(&self, asked_at_ms: u64, now_ms: u64) -> DeviceState {
         let ticket = DeviceTicket {
+            is_plain: false,
             secret: [5; 32],
             device: "LG TV".to_owned(),
             address: None,

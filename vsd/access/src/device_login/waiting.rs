@@ -48,6 +48,9 @@ pub(super) struct DeviceTicket {
     pub(super) asked_at_ms: u64,
     #[serde(default)]
     pub(super) is_app: bool,
+    /// Whether this ticket crosses the network in clear.
+    #[serde(default)]
+    pub(super) is_plain: bool,
 }
 
 impl Ticket for DeviceTicket {
@@ -130,6 +133,7 @@ impl DeviceLogins {
             secret: rand::random(),
             device,
             is_app,
+            is_plain: !call.is_confidential,
             address: call.from.map(|address| address.to_canonical()),
             asked_at_ms: now_ms,
         };
@@ -183,6 +187,7 @@ impl DeviceLogins {
             address: ticket.address.map(|address| address.to_string()).unwrap_or_default(),
             asked_at_ms: ticket.asked_at_ms,
             is_app: ticket.is_app,
+            is_plain: ticket.is_plain,
         };
         waiting.insert(hash, device);
         Ok(())

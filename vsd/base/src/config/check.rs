@@ -274,12 +274,18 @@ impl Findings {
         let is_pair =
             gateway.certificate.as_os_str().is_empty() == gateway.key.as_os_str().is_empty();
         self.require(is_pair, "gateway.key", "must be set together with gateway.certificate");
-        for proxy in &gateway.proxies {
-            self.require(
-                parse_network(proxy).is_some(),
-                "gateway.proxies",
-                format!("`{proxy}` is not an address or network such as 10.0.0.2 or 10.0.0.0/24"),
-            );
+        for (key, networks) in
+            [("gateway.proxies", &gateway.proxies), ("gateway.vpn_networks", &gateway.vpn_networks)]
+        {
+            for network in networks {
+                self.require(
+                    parse_network(network).is_some(),
+                    key,
+                    format!(
+                        "`{network}` is not an address or network such as 10.0.0.2 or 10.0.0.0/24"
+                    ),
+                );
+            }
         }
         self.require(gateway.cache.0 >= 16 << 20, "gateway.cache", "must be at least 16MiB");
     }

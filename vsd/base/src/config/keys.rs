@@ -176,6 +176,8 @@ pub struct GatewayConfig {
     pub key: PathBuf,
     /// Addresses and networks.
     pub proxies: Vec<String>,
+    /// Addresses and networks.
+    pub vpn_networks: Vec<String>,
     /// Empty means none.
     pub jellyfin_listen: String,
     pub jellyfin_url: String,
@@ -367,7 +369,7 @@ impl Default for LimitsConfig {
     }
 }
 
-/// Parses an entry of `gateway.proxies`: a network or a single address.
+/// Parses an entry of `gateway.proxies` or `gateway.vpn_networks`: a network or a single address.
 pub fn parse_network(text: &str) -> Option<IpNet> {
     text.parse().or_else(|_| text.parse::<IpAddr>().map(IpNet::from)).ok()
 }
@@ -386,6 +388,7 @@ impl Default for GatewayConfig {
             certificate: PathBuf::new(),
             key: PathBuf::new(),
             proxies: Vec::new(),
+            vpn_networks: Vec::new(),
         }
     }
 }

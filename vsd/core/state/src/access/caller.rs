@@ -55,16 +55,27 @@ impl TokenHolder {
         self.token.hash == provider_token_hash(self.account.id)
     }
 
+    /// The role that counts for this token. Whoever could have read a token on the network gets no power over accounts,
+    /// machines, or the private videos of others.
+    #[must_use]
+    pub fn role(&self) -> AccountRole {
+        if self.token.is_plain {
+            self.account.role.min(AccountRole::Editor)
+        } else {
+            self.account.role
+        }
+    }
+
     /// The record of the token in a later state.
     ///
     /// # Errors
     /// When the tables cannot be read.
     pub fn token_in(&self, view: &View<'_>) -> Result<Option<TokenRecord>, TableError> {
         if self.is_from_provider() {
-            Ok(Some(self.token.clone()))
-        } else {
-            view.token(self.token.hash)
+            return Ok(Some(self.token.clone()));
         }
+        let later = view.token(self.token.hash)?;
+        Ok(later.map(|token| TokenRecord { is_plain: self.token.is_plain, ..token }))
     }
 }
 
@@ -105,10 +116,29 @@ impl Caller {
         if let Self::Token(holder) = self { Some(holder) } else { None }
     }
 
+    /// Notes that the caller's token has come over a connection that others can read.
+    pub fn mark_as_plain(&mut self) {
+        if let Self::Token(holder) = self {
+            holder.token.is_plain = true;
+        }
+    }
+
+    /// Whether the caller's token has crossed the network in clear, now or when it was made.
+    #[must_use]
+    pub fn is_plain(&self) -> bool {
+        self.holder().is_some_and(|holder| holder.token.is_plain)
+    }
+
     /// Whether the caller uses a link, and so has no account of its own.
     #[must_use]
     pub fn is_guest(&self) -> bool {
         self.holder().is_some_and(|holder| holder.token.grant.is_link())
+    }
+
+    /// Whether the caller's downloads may tell where they were recorded. A guest's do only if the link says so.
+    #[must_use]
+    pub fn gets_location(&self) -> bool {
+        !self.is_guest() || self.holder().is_some_and(|link| link.token.keeps_location)
     }
 
     /// Whether the caller is a shared TV, which only watches.
@@ -139,9 +169,10 @@ impl Caller {
                     | Grant::ChannelLink { .. }
                     | Grant::PlaylistLink { .. }
                     | Grant::Phone { .. }
+                    | Grant::AppPassword
                     | Grant::Invitation => false,
                 };
-                is_granted && holder.account.role >= scope.lowest_role()
+                is_granted && holder.role() >= scope.lowest_role()
             }
         }
     }
@@ -214,6 +245,9 @@ impl Caller {
         } else if role < needed {
             Err(denied(format!("this requires the role {needed}, but {name} has the role {role}"))
                 .hint(format!("ask an admin to run `vsctl user set {name} --role {needed}`")))
+        } else if token.is_plain && needed > AccountRole::Editor {
+            Err(denied("without TLS, a login has at most the rights of an editor".to_owned())
+                .hint("log in at the library's https address"))
         } else {
             Err(denied(format!("the token is missing the scope {scope}"))
                 .hint(format!("create a new token: `vsctl token create --scope {scope}`")))

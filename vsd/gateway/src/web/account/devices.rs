@@ -51,6 +51,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
 }
 
 pub(super) fn line_of(login: &v1::TokenInfo) -> Markup {
+    let action = if login.kind() == TokenKind::AppPassword { "Revoke" } else { "Log out" };
     html! {
         li {
             div {
@@ -65,7 +66,7 @@ pub(super) fn line_of(login: &v1::TokenInfo) -> Markup {
                     }
                 }
             }
-            button name="id" value=(login.id) aria-label={ "Log out " (login.label) } { "Log out" }
+            button name="id" value=(login.id) aria-label={ (action) " " (login.label) } { (action) }
         }
     }
 }

@@ -1,5 +1,7 @@
 //! Log-in and log-out in a browser.
 
+use std::time::Duration;
+
 use axum::{
     extract::State,
     http::{HeaderMap, header},
@@ -13,6 +15,7 @@ use vsd_access::{cookie::Cookie, passwords::SESSION_LIFETIME, registration::regi
 use vsd_base::{
     call::Call,
     http::{problem::Reply, request::Params},
+    web_address::Caveat,
 };
 use vsd_core_state::meta::table::settings::Registration;
 
@@ -75,7 +78,16 @@ pub(crate) async fn login(
 
 /// Gives the browser its session, and sends it on.
 pub(super) fn logged_in(call: &Call, session: Secret, next: &str) -> Response {
-    let cookie = Cookie::Session.set(&session.reveal(), SESSION_LIFETIME.as_secs(), call.uses_tls);
+    logged_in_for(SESSION_LIFETIME, call, session, next)
+}
+
+pub(super) fn logged_in_for(
+    lifetime: Duration,
+    call: &Call,
+    session: Secret,
+    next: &str,
+) -> Response {
+    let cookie = Cookie::Session.set(&session.reveal(), lifetime.as_secs(), call.uses_tls);
     ([(header::SET_COOKIE, cookie)], Redirect::to(on_this_site(next))).into_response()
 }
 
@@ -86,13 +98,15 @@ pub(crate) async fn logout(State(gateway): Shared, call: Call) -> Reply {
     Ok(([(header::SET_COOKIE, cookie)], Redirect::to("/login")).into_response())
 }
 
-/// The warning for a connection without TLS, which stands below each form that takes a password.
-pub(super) fn tls_note(call: &Call) -> Markup {
+/// What a page shows in place of its password fields on a connection that others can read. `path` is its own.
+pub(super) fn tls_link(gateway: &Gateway, call: &Call, path: &str) -> Markup {
+    let base = gateway.access.web_address.confidential_base(call);
     html! {
-        @if !call.uses_tls {
-            p.muted {
-                "Others on this network could read your password, so log in only at home or on "
-                "another network that you trust."
+        p.muted #tls {
+            "This connection is not encrypted, so it takes no password. To use one, "
+            a href={ (base.url) (path) } { "open the encrypted page" } "."
+            @if base.caveat == Some(Caveat::UnknownCertificate) {
+                " Your browser will warn about its certificate. Choose “Advanced” there and continue."
             }
         }
     }
@@ -117,30 +131,37 @@ fn show(gateway: &Gateway, call: &Call, form: &LoginForm, note: Markup) -> Respo
                 p { "You are already logged in as " b { (holder.account.name) } "." }
                 a.button.primary href=(on_this_site(&form.next)) autofocus { "Go to the library" }
             }
-            button form="by-code" { "On a TV? Log in with a code" }
+            @if call.is_confidential {
+                button form="by-code" { "On a TV? Log in with a code" }
+            } @else {
+                button.primary[provider.is_none()] form="by-code" { "Log in with a code" }
+            }
             @if let Some(provider) = provider {
                 // The cookie has to be set for the host that the provider sends the browser back to.
                 @let path = with_query("/auth/oidc/login", &[("next", &form.next)]);
                 a.button.primary href={ (provider.site) (path) } { "Log in with " (provider.config.name) }
-                p.muted { "Or use your library password:" }
+                @if call.is_confidential { p.muted { "Or use your library password:" } }
             }
             input type="hidden" name="next" value=(form.next);
-            label {
-                "Name"
-                input name="name" value=(form.name) autocomplete="username" autocapitalize="none"
-                    required autofocus[provider.is_none() && holder.is_none()];
+            @if call.is_confidential {
+                label {
+                    "Name"
+                    input name="name" value=(form.name) autocomplete="username" autocapitalize="none"
+                        required autofocus[provider.is_none() && holder.is_none()];
+                }
+                label {
+                    "Password"
+                    input type="password" name="password" autocomplete="current-password" required;
+                }
+                button.primary[provider.is_none()] { "Log in" }
+            } @else {
+                (tls_link(gateway, call, &with_query("/login", &[("next", &form.next)])))
             }
-            label {
-                "Password"
-                input type="password" name="password" autocomplete="current-password" required;
-            }
-            button.primary[provider.is_none()] { "Log in" }
             @if is_open { p { "New here? " a href="/register" { "Create an account" } "." } }
             p.muted {
                 "No password yet, or forgotten it? Ask the person who runs this library for an "
                 "invitation."
             }
-            (tls_note(call))
         }
         form #by-code method="post" action="/login/code" { input type="hidden" name="next" value=(form.next); }
     };

@@ -10,7 +10,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_access::{
-    invitations::Invitation,
+    invitations::{INVITED_LIFETIME, Invitation},
     passwords::{PASSWORD_CHARS, open_browser_session},
 };
 use vsd_base::{
@@ -22,7 +22,7 @@ use vsd_base::{
 };
 use vsd_core_state::meta::table::Scope;
 
-use super::login::{logged_in, tls_note};
+use super::login::{logged_in, logged_in_for, tls_link};
 use crate::{
     state::Shared,
     web::parts::{
@@ -34,11 +34,19 @@ use crate::{
 
 #[derive(Deserialize, JsonSchema)]
 pub(crate) struct PasswordForm {
-    /// An invitation does not need it.
     #[serde(default)]
     current: String,
     password: String,
     /// The new one once more.
+    again: String,
+}
+
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct InvitationForm {
+    /// Without TLS, an invitation takes none and only logs the browser in.
+    password: String,
+    /// The password once more.
     again: String,
 }
 
@@ -53,18 +61,37 @@ pub(super) fn typed_twice(password: &str, again: &str) -> Result<String, Failure
 /// links to preview them.
 pub(crate) async fn welcome(State(gateway): Shared, call: Call, InPath(secret): InPath) -> Reply {
     let invitation = Invitation::find(gateway.meta(), &secret).await?;
-    Ok(show_welcome(&call, &invitation.account.name, Markup::default()))
+    let name = &invitation.account.name;
+    if call.is_confidential {
+        return Ok(show_welcome(&call, name, Markup::default()));
+    }
+
+    let content = html! {
+        form.fields.login method="post" {
+            h1 { "Welcome" }
+            p { "This browser will be logged in as " b { (name) } ". It can then log in your other devices by a code." }
+            button.primary autofocus { "Log in" }
+            (tls_link(&gateway, &call, &format!("/welcome/{secret}")))
+        }
+    };
+    Ok(Frame::titled("Welcome").around(&call, content))
 }
 
 pub(crate) async fn accept(
     State(gateway): Shared,
     call: Call,
     InPath(secret): InPath,
-    Fields(form): Fields<PasswordForm, SMALL_FORM>,
+    Fields(form): Fields<InvitationForm, SMALL_FORM>,
 ) -> Reply {
     let meta = gateway.meta();
     let invitation = Invitation::find(meta, &secret).await?;
 
+    if !call.is_confidential && form.password.is_empty() {
+        let session = gateway.access.logins.registrations.log_in(meta, &call, &invitation).await?;
+        return Ok(logged_in_for(INVITED_LIFETIME, &call, session, "/"));
+    }
+
+    call.check_may_carry_password()?;
     let accepted = async {
         let password = typed_twice(&form.password, &form.again)?;
         let account =
@@ -86,18 +113,26 @@ fn show_welcome(call: &Call, name: &str, note: Markup) -> Response {
             p { "Choose a password. You can then log in with this name on any device." }
             (note)
             label { "Name" input value=(name) autocomplete="username" readonly; }
-            (new_password_fields(call, "Save"))
+            (new_password_fields("Save"))
         }
     };
     Frame::titled("Welcome").around(call, content)
 }
 
-pub(crate) async fn page(call: Call) -> Response {
+pub(crate) async fn page(State(gateway): Shared, call: Call) -> Response {
     let account = call.caller.holder().map(|holder| &holder.account);
     if account.is_some_and(|it| it.external_id.is_some() && it.password_hash.is_none()) {
         let content =
             html! { p { "You log in with single sign-on, so change your password there." } };
         return Frame::titled("Change password").narrow(&call, content);
+    }
+    if account.is_some_and(|it| it.password_hash.is_none()) {
+        let content = html! { p { "You have no password yet. Ask the person who runs this library for an invitation." } };
+        return Frame::titled("Change password").narrow(&call, content);
+    }
+    if !call.is_confidential {
+        return Frame::titled("Change password")
+            .narrow(&call, tls_link(&gateway, &call, "/password"));
     }
     show_change(&call, Markup::default())
 }
@@ -106,7 +141,8 @@ pub(crate) async fn change(
     State(gateway): Shared,
     call: Call,
     Fields(form): Fields<PasswordForm, SMALL_FORM>,
-) -> Response {
+) -> Reply {
+    call.check_may_carry_password()?;
     let changed = async {
         let request = v1::ChangePasswordRequest {
             password: typed_twice(&form.password, &form.again)?,
@@ -120,7 +156,7 @@ pub(crate) async fn change(
             if failure.code == ErrorCode::Unauthenticated {
                 failure.what = "the current password is wrong".to_owned();
             }
-            return form_again(failure, |note| show_change(&call, note));
+            return Ok(form_again(failure, |note| show_change(&call, note)));
         }
     };
 
@@ -131,7 +167,7 @@ pub(crate) async fn change(
         }
         a.button href="/" { "Back to the library" }
     };
-    Frame::titled("Password changed").narrow(&call, content)
+    Ok(Frame::titled("Password changed").narrow(&call, content))
 }
 
 fn show_change(call: &Call, note: Markup) -> Response {
@@ -143,13 +179,13 @@ fn show_change(call: &Call, note: Markup) -> Response {
                 "Current password"
                 input type="password" name="current" autocomplete="current-password" required;
             }
-            (new_password_fields(call, "Save"))
+            (new_password_fields("Save"))
         }
     };
     Frame::titled("Change password").around(call, content)
 }
 
-pub(super) fn new_password_fields(call: &Call, button: &str) -> Markup {
+pub(super) fn new_password_fields(button: &str) -> Markup {
     let least = PASSWORD_CHARS.start();
     html! {
         label {
@@ -161,6 +197,5 @@ pub(super) fn new_password_fields(call: &Call, button: &str) -> Markup {
             "Confirm password" input type="password" name="again" autocomplete="new-password" required;
         }
         button.primary { (button) }
-        (tls_note(call))
     }
 }

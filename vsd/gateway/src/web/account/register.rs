@@ -8,7 +8,7 @@ use vsd_access::{passwords::open_browser_session, registration::check_may_regist
 use vsd_base::{call::Call, http::problem::Reply};
 
 use super::{
-    login::logged_in,
+    login::{logged_in, tls_link},
     password::{new_password_fields, typed_twice},
 };
 use crate::{
@@ -30,6 +30,10 @@ pub(crate) struct RegisterForm {
 
 pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     check_may_register(&gateway.meta().local().view(), false)?;
+    if !call.is_confidential {
+        return Ok(Frame::titled("Create an account")
+            .narrow(&call, tls_link(&gateway, &call, "/register")));
+    }
     Ok(show(&call, "", Markup::default()))
 }
 
@@ -37,7 +41,9 @@ pub(crate) async fn register(
     State(gateway): Shared,
     call: Call,
     Fields(form): Fields<RegisterForm, SMALL_FORM>,
-) -> Response {
+) -> Reply {
+    call.check_may_carry_password()?;
+
     let meta = gateway.meta();
     let registered = async {
         let password = typed_twice(&form.password, &form.again)?;
@@ -46,10 +52,10 @@ pub(crate) async fn register(
         open_browser_session(meta, &account).await
     };
 
-    match Box::pin(registered).await {
+    Ok(match Box::pin(registered).await {
         Ok(session) => logged_in(&call, session, "/"),
         Err(failure) => form_again(failure, |note| show(&call, &form.name, note)),
-    }
+    })
 }
 
 fn show(call: &Call, name: &str, note: Markup) -> Response {
@@ -61,7 +67,7 @@ fn show(call: &Call, name: &str, note: Markup) -> Response {
                 "Name (letters and digits, no spaces)"
                 input name="name" value=(name) autocomplete="username" autocapitalize="none" required autofocus;
             }
-            (new_password_fields(call, "Create account"))
+            (new_password_fields("Create account"))
             p { "Have an account? " a href="/login" { "Log in" } "." }
         }
     };

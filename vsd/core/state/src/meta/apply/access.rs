@@ -78,6 +78,9 @@ impl ApplyContext<'_, '_> {
             (AccessCommand::InvitationAccept { hash, password_hash }, _) => {
                 self.invitation_accept(*hash, password_hash)
             }
+            (AccessCommand::InvitationLogin { hash, session }, _) => {
+                self.invitation_login(*hash, session)
+            }
             (AccessCommand::TokenUse { hash, key }, _) => self.token_use(*hash, *key),
             (AccessCommand::ViewersSet { video, viewers }, _) => {
                 return self.viewers_set(*video, viewers.as_ref());

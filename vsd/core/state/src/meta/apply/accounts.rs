@@ -209,14 +209,27 @@ impl ApplyContext<'_, '_> {
         hash: Hash,
         password_hash: &str,
     ) -> Result<(), ApplyError> {
-        let invitation = self.view().token(hash)?.filter(|token| token.grant == Grant::Invitation);
-        let open = invitation.filter(|token| token.ended_ms(self.wall_ms).is_none());
-        let Some(account) = open.and_then(|token| token.account) else {
-            return reject(Reason::TokenRevoked);
-        };
+        let account = self.require_invited(hash)?;
 
         let password_hash = Some(password_hash.to_owned());
         self.account_set(account, &AccountChanges { password_hash, ..Default::default() }, None)
+    }
+
+    pub(super) fn invitation_login(
+        &mut self,
+        hash: Hash,
+        session: &TokenRecord,
+    ) -> Result<(), ApplyError> {
+        let account = self.require_invited(hash)?;
+        self.token_revoke(hash)?;
+        self.token_add(&TokenRecord { account: Some(account), ..session.clone() })
+    }
+
+    /// The account that an open invitation is for.
+    fn require_invited(&self, hash: Hash) -> Result<AccountId, ApplyError> {
+        let invitation = self.view().token(hash)?.filter(|token| token.grant == Grant::Invitation);
+        let open = invitation.filter(|token| token.ended_ms(self.wall_ms).is_none());
+        open.and_then(|token| token.account).map_or_else(|| reject(Reason::TokenRevoked), Ok)
     }
 
     pub(super) fn account_remove(&mut self, id: AccountId) -> Result<(), ApplyError> {

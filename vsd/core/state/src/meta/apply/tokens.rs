@@ -85,7 +85,7 @@ impl ApplyContext<'_, '_> {
             .min_by_key(|token| {
                 (
                     token.ended_ms(now_ms).is_none(),
-                    matches!(token.grant, Grant::App | Grant::Screen { .. }),
+                    matches!(token.grant, Grant::App | Grant::Screen { .. } | Grant::AppPassword),
                     token.created_ms,
                 )
             });

@@ -130,6 +130,21 @@ pub enum AccessCommand {
         hashes: Vec<Hash>,
         shown: ShownAgain,
     },
+    /// Uses an open invitation up for a session of its account, and sets no password. It needs command version 26.
+    InvitationLogin {
+        hash: Hash,
+        session: TokenRecord,
+    },
+}
+
+impl AccessCommand {
+    pub(super) fn needs_version_26(&self) -> bool {
+        match self {
+            Self::TokenAdd(token) => token.needs_version_26(),
+            Self::LinksResume { .. } | Self::InvitationLogin { .. } => true,
+            _ => false,
+        }
+    }
 }
 
 /// Changes to an account. A field that is `None` stays as it is.

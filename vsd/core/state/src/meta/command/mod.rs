@@ -543,7 +543,7 @@ impl Command {
 
     fn is_of_version_26(&self) -> bool {
         match self {
-            Self::Access(command) => matches!(**command, AccessCommand::LinksResume { .. }),
+            Self::Access(command) => command.needs_version_26(),
             Self::Restore(command) => match &**command {
                 RestoreCommand::Link(link) => link.needs_version_26(),
                 other => matches!(other, RestoreCommand::CloseVideo { .. }),
@@ -558,7 +558,9 @@ impl Command {
                 _ => false,
             },
             Self::Library(command) => command.needs_version_26(),
-            Self::TrackCommit { video, .. } => video.is_some(),
+            Self::TrackCommit { video, track, .. } => {
+                video.is_some() || track.has_flag(TrackFlag::Hidden)
+            }
             Self::OriginalStored { sidecars: tracks, .. }
             | Self::Commit { tracks, .. }
             | Self::CommitDerived { tracks, .. } => {

@@ -59,13 +59,15 @@ pub enum Grant {
     /// The log-in of one person in the browser of a shared TV. It has the scope `read`, and only watches. `pin` is a keyed hash
     /// of what the TV has to send in order to switch to this person.
     Screen { pin: Option<Hash> },
+    /// A password with which Jellyfin's apps log in, and which opens nothing else. It needs command version 26.
+    AppPassword,
 }
 
 impl Grant {
     /// Whether somebody has got it by logging in, so that it ends when the password changes.
     #[must_use]
     pub fn is_login(&self) -> bool {
-        matches!(self, Self::Session | Self::App | Self::Screen { .. })
+        matches!(self, Self::Session | Self::App | Self::Screen { .. } | Self::AppPassword)
     }
 
     #[must_use]
@@ -108,7 +110,7 @@ pub struct TokenRecord {
     pub created_ms: u64,
     pub expires_ms: Option<u64>,
     pub revoked_ms: Option<u64>,
-    /// For a link, the token that made it. `None` before command version 9, and after a restore.
+    /// For a link, the token that made it, and for an app its app password. `None` before command version 9, and after a restore.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub made_by: Option<Hash>,
     /// For the session of an application: how often it was refreshed. Only the refresh token with this
@@ -130,6 +132,12 @@ pub struct TokenRecord {
     /// For a link to a playlist or a channel: the videos that it leaves out, because they were restricted after it was made.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub withheld: BTreeSet<VideoId>,
+    /// For a link: its downloads are the stored files, even if they tell where they were recorded.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_location: bool,
+    /// For a session: its secret has crossed the network in clear, so it has at most an editor's rights, also over TLS.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_plain: bool,
 }
 
 /// Why a link is suspended. The later reason is the stricter one, and only the first is resumed without the link's id.
@@ -170,6 +178,8 @@ impl TokenRecord {
             wrong_pins_until_ms: None,
             suspension: None,
             withheld: BTreeSet::new(),
+            keeps_location: false,
+            is_plain: false,
         }
     }
 
@@ -185,7 +195,11 @@ impl TokenRecord {
     /// Whether the token has a field that builds before command version 26 would drop.
     #[must_use]
     pub fn needs_version_26(&self) -> bool {
-        self.suspension.is_some() || !self.withheld.is_empty()
+        self.suspension.is_some()
+            || !self.withheld.is_empty()
+            || self.keeps_location
+            || self.is_plain
+            || self.grant == Grant::AppPassword
     }
 
     /// Whether the token is a link that is neither revoked nor expired.
