@@ -43,9 +43,8 @@ async function hideFilm(phone, node, film) {
   await press(phone, 'Save');
   assert.equal(await countSeenByChild(node), 1);
 
-  await inspect(phone, 'Others can still watch it');
-  assert.equal(await statusOf(phone, throughLink), 200);
-  await press(phone, 'Apply selected');
+  await inspect(phone, 'Earlier links have stopped');
+  await press(phone, 'Done');
   assert.equal(await statusOf(phone, throughLink), 404);
 }
 

@@ -10,8 +10,8 @@ use vsd_core_state::{access::routes::Need, meta::table::Scope};
 
 use super::{
     account::{
-        apps, device, devices, groups, login, password, people, phones, preview, register, seats,
-        sign_on,
+        apps, device, devices, groups, login, password, people, person_form, phones, preview,
+        register, seats, sign_on,
     },
     browse::{self, film, library, lists, shared, suggestions},
     live,
@@ -267,8 +267,8 @@ fn accounts() -> Routes {
             .summary("Invitation page")
             .gives(HTML),
         Route::new("POST /welcome/{secret}", Need::Nothing, password::accept)
-            .summary("Accept an invitation and set a password")
-            .takes::<password::PasswordForm>(FORM)
+            .summary("Accept an invitation: set a password, or without TLS only log in")
+            .takes::<password::InvitationForm>(FORM)
             .answers(StatusCode::SEE_OTHER, "Sets the session cookie"),
         Route::new("GET /password", Need::Account, password::page)
             .summary("Change password page")
@@ -279,8 +279,9 @@ fn accounts() -> Routes {
             .gives(HTML),
         Route::new("GET /people", ADMIN, people::page).summary("Accounts page").gives(HTML),
         Route::new("POST /people", ADMIN, people::change)
+            .query::<people::PeopleParams>()
             .summary("Add, invite, change or remove an account")
-            .takes::<people::PersonForm>(FORM)
+            .takes::<person_form::PersonForm>(FORM)
             .gives(HTML)
             .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
         Route::new("GET /people/groups", ADMIN, groups::page)
@@ -349,6 +350,9 @@ fn devices() -> Routes {
             .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
         Route::new("GET /apps", Need::Account, apps::page)
             .summary("Page with the Jellyfin server address and logged-in apps")
+            .gives(HTML),
+        Route::new("POST /apps/password", Need::Account, apps::add_password)
+            .summary("Create a password for Jellyfin apps")
             .gives(HTML),
         Route::new("POST /apps", Need::Account, devices::log_out)
             .summary("Log out a device or app")

@@ -1,6 +1,7 @@
 // The script of the upload page: it collects files and folders, and sends them one after another.
 
 import { counted, need, RETRY_MS, sleep } from '../dom.js';
+import { forgetFiles, rememberBatch, unfinishedFiles } from './batches.js';
 import { FILES_MAX, folderOf, fromDrop, fromField, sortOut } from './files.js';
 import { LOGGED_OUT, loginLink, Refusal, request, TOO_LARGE } from './requests.js';
 import { takeSharedFiles } from './share-sheet.js';
@@ -10,6 +11,8 @@ import { keepAwake } from './wake-lock.js';
 /** @import { Chosen, ChosenVideo } from './files.js' */
 
 const NAMED_MAX = 3;
+/** The fields that a resumed batch keeps. */
+const KEPT_FIELDS = ['folder', 'private', 'title', 'description', 'tags', 'renditions'];
 
 const form = need('#upload', HTMLFormElement);
 const dropZone = need('#drop', HTMLElement);
@@ -25,6 +28,8 @@ let batch = [];
 let latestChoice = [];
 let queue = Promise.resolve();
 let unsent = 0;
+/** @type {Record<string, string>} The form before the user has changed it for the next batch. */
+let untouched = {};
 
 /** @param {Chosen[]} files */
 function namesOf(files) {
@@ -84,16 +89,66 @@ function offer(videos, leftOut, exports = []) {
   submit.disabled = videos.length === 0;
   need('[name=title]', HTMLInputElement).disabled = videos.length > 1;
 
+  const isResumed = showEarlierFields(videos);
   const companions = videos.flatMap((video) => video.companions);
   const lines = [
     ...exports.map(refusalOfExport),
     videos.length > 0 && `${counted(videos.length, 'video')} to upload: ${namesOf(videos)}`,
+    isResumed && 'This resumes an earlier upload, with its folder, viewers and tags.',
     companions.length > 0 && `Subtitles and posters: ${namesOf(companions)}`,
     leftOut.length > 0 &&
       `${counted(leftOut.length, 'other file')} will not be uploaded: ${namesOf(leftOut)}`,
   ];
   summary.textContent =
     lines.filter(Boolean).join('\n') || 'Drop videos or folders here, with their subtitles.';
+}
+
+/** @returns {Record<string, string>} */
+function typedFields() {
+  const texts = [...new FormData(form)].filter(([, value]) => typeof value === 'string');
+  return Object.fromEntries(texts.map(([name, value]) => [name, String(value)]));
+}
+
+/**
+ * Returns the form's fields for a file of an unfinished batch: those of that batch, except for the
+ * ones that the user has just changed.
+ *
+ * @param {Record<string, string>} typed
+ * @param {Record<string, string>} earlier
+ */
+function resumedFields(typed, earlier) {
+  const fields = { ...typed };
+  for (const name of KEPT_FIELDS.filter((name) => typed[name] === untouched[name])) {
+    if (name in earlier) fields[name] = earlier[name];
+    // A box that is shown as ticked holds, so nothing is more open than the page says.
+    else if (name !== 'private') delete fields[name];
+  }
+  return fields;
+}
+
+/**
+ * Fills the form with what was entered for the first of these files that is of an unfinished batch.
+ *
+ * @param {ChosenVideo[]} videos
+ * @returns {boolean} Whether there is such a file.
+ */
+function showEarlierFields(videos) {
+  const unfinished = unfinishedFiles();
+  const earlier = videos.map((video) => unfinished.get(keyOf(video))).find(Boolean);
+  if (!earlier) return false;
+
+  const typed = typedFields();
+  const fields = resumedFields(typed, earlier);
+  for (const name of KEPT_FIELDS.filter((name) => fields[name] !== typed[name])) {
+    const field = form.elements.namedItem(name);
+    if (field instanceof HTMLInputElement && field.type === 'checkbox')
+      field.checked = name in fields;
+    else if (field && 'value' in field) field.value = fields[name] ?? '';
+    untouched[name] = fields[name];
+  }
+  if (fields.tags || fields.title || fields.description)
+    need('details', HTMLDetailsElement, form).open = true;
+  return true;
 }
 
 /** @param {string} folder Empty for files that were chosen by themselves. */
@@ -144,6 +199,21 @@ function enqueue(video, typed) {
   });
 }
 
+/**
+ * @param {ChosenVideo[]} videos
+ * @param {Record<string, string>} typed
+ */
+function enqueueAll(videos, typed) {
+  const keys = videos.map(keyOf);
+  rememberBatch({ keys, typed });
+  for (const video of videos) enqueue(video, typed);
+
+  // A file that has failed will be chosen again.
+  queue = queue.then(() =>
+    forgetFiles(keys.filter((key) => transfers.get(key)?.row.dataset.outcome !== 'failed')),
+  );
+}
+
 /** @param {string} name */
 function offerFolder(name) {
   const href = `/browse/folders?${new URLSearchParams({ name })}`;
@@ -153,16 +223,28 @@ function offerFolder(name) {
 /** @param {SubmitEvent} event */
 function uploadBatch(event) {
   event.preventDefault();
-  const texts = [...new FormData(form)].filter(([, value]) => typeof value === 'string');
-  const typed = Object.fromEntries(texts.map(([name, value]) => [name, String(value)]));
+  const typed = typedFields();
   localStorage.setItem(FOLDER_KEY, typed.folder);
-  for (const video of batch) enqueue(video, typed);
+
+  // The chosen files may be of several earlier batches, each with fields of its own.
+  const unfinished = unfinishedFiles();
+  /** @type {Map<Record<string, string> | undefined, ChosenVideo[]>} */
+  const byEarlier = new Map();
+  for (const video of batch) {
+    const earlier = unfinished.get(keyOf(video));
+    if (!byEarlier.has(earlier)) byEarlier.set(earlier, []);
+    byEarlier.get(earlier)?.push(video);
+  }
+  for (const [earlier, videos] of byEarlier) {
+    enqueueAll(videos, earlier ? resumedFields(typed, earlier) : typed);
+  }
 
   tally();
 
   // The folder, the tags and "private" stay as they are for the next batch.
   need('[name=title]', HTMLInputElement).value = '';
   need('[name=description]', HTMLTextAreaElement).value = '';
+  untouched = typedFields();
   choose([]);
 }
 
@@ -259,6 +341,7 @@ function listenToDrops() {
 
 choose([]);
 need('[name=folder]', HTMLInputElement).value ||= localStorage.getItem(FOLDER_KEY) ?? '';
+untouched = typedFields();
 if (location.hash === '#shared') chooseSharedFiles();
 listenToFields();
 listenToDrops();

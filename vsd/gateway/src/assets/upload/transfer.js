@@ -174,13 +174,18 @@ export class Transfer {
   }
 
   /**
-   * Whether a resumed upload has to start again, as private or in another folder. An empty form
-   * after a reload asks for neither.
+   * Whether a resumed upload has to start again, because the form now says something else. An empty
+   * field says nothing, except for the folder.
    *
    * @param {Record<string, string>} fields
    */
   #contradicts(fields) {
-    return (fields.private && !this.fields.private) || !this.fields.folder.endsWith(fields.folder);
+    /** @param {string} name */
+    const differs = (name) => fields[name] && fields[name] !== this.fields[name];
+    return (
+      fields.folder !== this.fields.folder ||
+      ['private', 'title', 'description', 'tags'].some(differs)
+    );
   }
 
   /** @returns {Promise<Session>} */

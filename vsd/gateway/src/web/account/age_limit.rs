@@ -9,14 +9,14 @@ use vs_library::age::AGE_MAX;
 use vs_wire::v1;
 use vsd_base::call::Call;
 
-use super::preview;
+use super::{person_form::PersonForm, preview};
 use crate::{state::Gateway, web::parts::seen_by};
 
 /// A note names at most so many clips, and links to the rest.
 const CLIPS_NAMED_MAX: usize = 10;
 
 /// What the fields of an age limit show.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(super) struct AgeFields<'a> {
     pub(super) age: Option<String>,
     /// The folders for unrated videos that are ticked.
@@ -26,12 +26,8 @@ pub(super) struct AgeFields<'a> {
 }
 
 impl<'a> AgeFields<'a> {
-    pub(super) fn of(person: &'a v1::Account) -> Self {
-        Self {
-            age: person.age_limit.map(|age| age.to_string()),
-            ticked: person.unrated_in.as_ref().map_or(&[], |folders| &folders.paths),
-            typed: "",
-        }
+    pub(super) fn of(form: &'a PersonForm) -> Self {
+        Self { age: form.age.clone(), ticked: &form.unrated_folder, typed: &form.unrated_in }
     }
 
     pub(super) fn markup(&self, tickable: &[String]) -> Markup {

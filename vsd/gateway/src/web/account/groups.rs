@@ -2,12 +2,12 @@
 
 use axum::{
     extract::State,
-    response::{IntoResponse, Redirect},
+    response::{IntoResponse, Redirect, Response},
 };
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use vs_core::text::counted;
+use vs_core::{error::Failure, text::counted};
 use vs_wire::v1;
 use vsd_access::groups::GroupAction;
 use vsd_base::{
@@ -20,11 +20,13 @@ use vsd_base::{
 use vsd_core_state::meta::table::groups::PROVIDER_PREFIX;
 
 use crate::{
-    state::Shared,
+    state::{Gateway, Shared},
     web::parts::{
+        errors::form_again,
         forms::{Fields, Question},
         frame::Frame,
         seen_by::person,
+        shown::{EditForm, Setting},
         urls::with_query,
     },
 };
@@ -47,6 +49,30 @@ pub(crate) struct GroupForm {
     member: Vec<String>,
     #[serde(default)]
     confirmed: bool,
+    /// Hashes of the values that the page has shown.
+    #[serde(default)]
+    shown: String,
+}
+
+impl GroupForm {
+    fn of(group: &v1::Group) -> Self {
+        let form = Self {
+            action: GroupButton::Save,
+            name: group.name.clone(),
+            member: group.members.clone(),
+            confirmed: false,
+            shown: String::new(),
+        };
+        Self { shown: form.hashes(), ..form }
+    }
+}
+
+impl EditForm for GroupForm {
+    const SETTINGS: &[Setting] = &[("the members", &["member"])];
+
+    fn shown(&self) -> &str {
+        &self.shown
+    }
 }
 
 /// The query string of the page of one group.
@@ -61,11 +87,22 @@ pub(crate) async fn page(
     call: Call,
     Params(Named { name }): Params<Named>,
 ) -> Reply {
-    let all = gateway.access.list_groups(&call.caller).await?;
-    let group =
-        all.iter().find(|group| group.name == name).ok_or_else(|| not_found("such group"))?;
+    let form = current_form(&gateway, &call, &name).await?;
     let people = gateway.access.list_accounts().await?;
-    Ok(Frame::titled(&format!("Group {name}")).narrow(&call, group_form(group, &people)))
+    Ok(show(&call, &form, &people, Markup::default()))
+}
+
+async fn current_form(gateway: &Gateway, call: &Call, name: &str) -> Result<GroupForm, Failure> {
+    let all = gateway.access.list_groups(&call.caller).await?;
+    all.iter()
+        .find(|group| group.name == name)
+        .map(GroupForm::of)
+        .ok_or_else(|| not_found("such group"))
+}
+
+fn show(call: &Call, form: &GroupForm, people: &[v1::Account], note: Markup) -> Response {
+    Frame::titled(&format!("Group {}", form.name))
+        .narrow(call, html! { (note) (group_form(form, people)) })
 }
 
 pub(crate) async fn change(
@@ -74,6 +111,17 @@ pub(crate) async fn change(
     Fields(form): Fields<GroupForm>,
 ) -> Reply {
     let name = form.name.trim().to_owned();
+    if form.action == GroupButton::Save && !form.shown.is_empty() {
+        let current = current_form(&gateway, &call, &name).await?;
+        if let Err(conflict) = form.check_is_current(&current) {
+            // Their removals stay, so that saving again lets nobody back in unasked.
+            let people = gateway.access.list_accounts().await?;
+            let conflict = conflict
+                .hint("the form shows the members as they are now, so make your change again");
+            return Ok(form_again(conflict, |note| show(&call, &current, &people, note)));
+        }
+    }
+
     let members = Some(v1::Viewers { names: form.member.clone() });
     let (action, members) = match form.action {
         GroupButton::Add => (GroupAction::Add, members),
@@ -124,15 +172,16 @@ pub(super) fn section(groups: &[v1::Group], people: &[v1::Account]) -> Markup {
     }
 }
 
-fn group_form(group: &v1::Group, people: &[v1::Account]) -> Markup {
+fn group_form(group: &GroupForm, people: &[v1::Account]) -> Markup {
     let is_of_provider = group.name.starts_with(PROVIDER_PREFIX);
     html! {
         form.fields method="post" action="/people/groups" {
             input type="hidden" name="name" value=(group.name);
+            (group.shown_field())
             @if is_of_provider {
-                p { "Members reported by single sign-on: " (group.members.join(", ")) }
+                p { "Members reported by single sign-on: " (group.member.join(", ")) }
             } @else {
-                (member_fields(&group.members, people))
+                (member_fields(&group.member, people))
             }
             .row {
                 @if !is_of_provider { button.primary name="action" value="save" { "Save" } }

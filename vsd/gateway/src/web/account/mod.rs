@@ -8,6 +8,7 @@ pub(super) mod groups;
 pub(super) mod login;
 pub(super) mod password;
 pub(super) mod people;
+pub(super) mod person_form;
 pub(crate) mod phones;
 pub(super) mod preview;
 pub(super) mod register;

@@ -8,21 +8,26 @@ use axum::{
 };
 use maud::{Markup, html};
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use vs_core::{
     error::{ErrorCode, Failure},
-    unit::{human_bytes, parse_bytes},
+    unit::human_bytes,
 };
 use vs_wire::v1::{self, create_token_request::Grant};
 use vsd_access::{accounts::AccountAction, issue::NewToken};
 use vsd_base::{
     call::Call,
-    http::problem::{Reply, invalid},
+    http::{
+        problem::{Reply, invalid},
+        request::Params,
+    },
 };
 
 use super::{
     age_limit::{AgeFields, notes_on_old_limits},
-    groups, preview,
+    groups,
+    person_form::{PersonAction, PersonForm, Reach},
+    preview,
 };
 use crate::{
     state::{Gateway, Shared},
@@ -32,6 +37,8 @@ use crate::{
         frame::Frame,
         seen_by,
         share_link::{caveat_note, link_box},
+        shown::EditForm,
+        urls::with_query,
         words::span,
     },
 };
@@ -49,51 +56,6 @@ const ROLES: [(&str, &str); 5] = [
     ("admin", "Admin: manages everything, including people"),
 ];
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-enum PersonAction {
-    /// Adds the account, and invites it.
-    Add,
-    Invite,
-    Save,
-    Remove,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-enum Reach {
-    Everything,
-    /// The folders in the fields `folder` and `only`.
-    Limited,
-}
-
-#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub(crate) struct PersonForm {
-    action: PersonAction,
-    name: String,
-    role: Option<String>,
-    /// The account's quota, such as `500 GiB`, or empty for none.
-    quota: Option<String>,
-    display_name: Option<String>,
-    reach: Option<Reach>,
-    /// The ticked folders.
-    #[serde(default)]
-    folder: Vec<String>,
-    /// The highest age rating, or empty for any.
-    age: Option<String>,
-    /// Further folders, one on each line.
-    #[serde(default)]
-    only: String,
-    /// The ticked folders in which the age limit allows unrated videos.
-    #[serde(default)]
-    unrated_folder: Vec<String>,
-    /// Further such folders, one on each line.
-    #[serde(default)]
-    unrated_in: String,
-    #[serde(default)]
-    confirmed: bool,
-}
-
 /// All that the page shows.
 struct Household {
     people: Vec<v1::Account>,
@@ -103,33 +65,21 @@ struct Household {
     notes_on_old_limits: Markup,
 }
 
-/// Joins the ticked folders with those that were typed, one on each line.
-fn folders_of(ticked: &[String], typed: &str) -> v1::Folders {
-    let lines = typed.lines().map(str::trim).filter(|line| !line.is_empty());
-    let paths = BTreeSet::from_iter(lines.chain(ticked.iter().map(String::as_str)));
-    v1::Folders { paths: paths.into_iter().map(str::to_owned).collect() }
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct PeopleParams {
+    /// The account that was just saved.
+    saved: String,
 }
 
-impl PersonForm {
-    /// Builds the request that updates an account. It omits the settings that are unchanged.
-    fn changes_to(&self, name: &str, before: Option<&v1::Account>) -> v1::AccountRequest {
-        let had = before.and_then(|person| person.only.as_ref());
-        let only = folders_of(&self.folder, &self.only);
-        let old_name = before.map_or("", |person| &person.display_name);
-
-        v1::AccountRequest {
-            name: name.to_owned(),
-            role: self.role.clone(),
-            display_name: self.display_name.clone().filter(|new| new.trim() != old_name),
-            everything: self.reach == Some(Reach::Everything) && had.is_some(),
-            only: Some(only).filter(|new| self.reach == Some(Reach::Limited) && had != Some(new)),
-            ..Default::default()
-        }
-    }
-}
-
-pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
-    Ok(show(&call, &household(&gateway, &call).await?, None, Markup::default()))
+pub(crate) async fn page(
+    State(gateway): Shared,
+    call: Call,
+    Params(PeopleParams { saved }): Params<PeopleParams>,
+) -> Reply {
+    let household = household(&gateway, &call).await?;
+    let is_saved = household.people.iter().any(|person| person.name == saved);
+    Ok(show(&call, &household, None, html! { @if is_saved { (saved_note(&saved, &[])) } }))
 }
 
 pub(crate) async fn change(
@@ -145,8 +95,7 @@ pub(crate) async fn change(
     };
 
     let household = household(&gateway, &call).await?;
-    let typed = if form.action == PersonAction::Add { Some(&form) } else { None };
-    Ok(form_again(failure, |note| show(&call, &household, typed, note)))
+    Ok(form_again(failure, |note| show(&call, &household, Some(&form), note)))
 }
 
 fn require_accounts(call: &Call) -> Result<(), Failure> {
@@ -199,106 +148,109 @@ async fn apply(
 ) -> Result<Response, Failure> {
     let name = form.name.trim();
     let before = people.iter().find(|person| person.name.eq_ignore_ascii_case(name));
-    let mut request = form.changes_to(name, before);
-    if let Some(typed) = &form.age {
-        let age = parse_age(typed)?;
-        if age != before.and_then(|person| person.age_limit) {
-            request.age_limit = age;
-            request.any_age = age.is_none();
-        }
 
-        let unrated_in = folders_of(&form.unrated_folder, &form.unrated_in);
-        let had = before.and_then(|person| person.unrated_in.as_ref());
-        if age.is_some() && had != Some(&unrated_in) {
-            request.unrated_in = Some(unrated_in);
-        }
-    }
-
-    let action = match form.action {
+    match form.action {
         PersonAction::Add if before.is_some() => {
             let name = name.to_ascii_lowercase();
-            return Err(
-                invalid(format!("{name} already has an account")).hint("choose another name")
-            );
+            Err(invalid(format!("{name} already has an account")).hint("choose another name"))
         }
         PersonAction::Add => {
+            let request = form.changes_to(&v1::Account::default())?;
             let added = gateway.access.change_account(call, AccountAction::Add, request).await?;
-            return invite(gateway, call, &added.name, &added.warnings).await;
+            invite(gateway, call, &added.name, notes(&added.warnings)).await
         }
-        PersonAction::Invite => return invite(gateway, call, name, &[]).await,
-        PersonAction::Remove if !form.confirmed => {
-            let consequence =
-                "they can no longer log in, and their links are revoked. Their videos are kept";
-            let question = Question {
-                title: &format!("Remove {name}?"),
-                consequence,
-                yes: "Remove",
-                back: "/people",
-            };
-            return Ok(question.ask(call, &PersonForm { confirmed: true, ..form.clone() }));
+        PersonAction::Invite if form.is_edited() => {
+            let saved = save(gateway, call, form, before).await?;
+            invite(gateway, call, name, saved_note(&saved.name, &saved.warnings)).await
         }
-        PersonAction::Remove => {
-            call.audit(format!("remove {name}"));
-            request = v1::AccountRequest { name: request.name, ..Default::default() };
-            AccountAction::Remove
-        }
+        PersonAction::Invite => invite(gateway, call, name, Markup::default()).await,
+        PersonAction::Remove => remove(gateway, call, form).await,
         PersonAction::Save => {
-            // The page shows a rounded quota, which must not replace the exact one.
-            let typed =
-                if form.quota == before.map(quota_text) { None } else { form.quota.as_deref() };
-            request.quota_bytes = typed.map(parse_quota).transpose()?;
-            AccountAction::Set
+            let saved = save(gateway, call, form, before).await?;
+            if saved.warnings.is_empty() {
+                return Ok(
+                    Redirect::to(&with_query("/people", &[("saved", &saved.name)])).into_response()
+                );
+            }
+            Ok(show(
+                call,
+                &household(gateway, call).await?,
+                None,
+                saved_note(&saved.name, &saved.warnings),
+            ))
         }
-    };
+    }
+}
 
-    let changed = gateway.access.change_account(call, action, request).await?;
-    if changed.warnings.is_empty() {
+async fn save(
+    gateway: &Gateway,
+    call: &Call,
+    form: &PersonForm,
+    before: Option<&v1::Account>,
+) -> Result<v1::Account, Failure> {
+    // The service says what to do about an account that is missing.
+    let before = before.cloned().unwrap_or_default();
+    if !before.name.is_empty() {
+        form.check_is_current(&PersonForm::of(&before))?;
+    }
+    gateway.access.change_account(call, AccountAction::Set, form.changes_to(&before)?).await
+}
+
+async fn remove(gateway: &Gateway, call: &Call, form: &PersonForm) -> Result<Response, Failure> {
+    let name = form.name.trim();
+    if !form.confirmed {
+        let consequence =
+            "they can no longer log in, and their links are revoked. Their videos are kept";
+        let question = Question {
+            title: &format!("Remove {name}?"),
+            consequence,
+            yes: "Remove",
+            back: "/people",
+        };
+        return Ok(
+            question.ask(call, &[("action", "remove"), ("name", name), ("confirmed", "true")])
+        );
+    }
+
+    call.audit(format!("remove {name}"));
+    let request = v1::AccountRequest { name: name.to_owned(), ..Default::default() };
+    let removed = gateway.access.change_account(call, AccountAction::Remove, request).await?;
+    if removed.warnings.is_empty() {
         return Ok(Redirect::to("/people").into_response());
     }
-    Ok(show(call, &household(gateway, call).await?, None, notes(&changed.warnings)))
+    Ok(show(call, &household(gateway, call).await?, None, notes(&removed.warnings)))
+}
+
+fn saved_note(name: &str, warnings: &[String]) -> Markup {
+    html! { p.note #saved role="status" { "The changes to " (name) " were saved." } (notes(warnings)) }
 }
 
 fn notes(warnings: &[String]) -> Markup {
     html! { @for warning in warnings { p.note role="status" { (warning) "." } } }
 }
 
-fn quota_text(person: &v1::Account) -> String {
-    person.quota_bytes.map(human_bytes).unwrap_or_default()
-}
-
-fn parse_age(text: &str) -> Result<Option<u32>, Failure> {
-    let typed = Some(text.trim()).filter(|text| !text.is_empty());
-    typed.map(str::parse).transpose().map_err(|_| invalid("the age must be a number"))
-}
-
-/// Parses a quota into bytes. An empty text gives 0, which stands for no quota in a request.
-fn parse_quota(text: &str) -> Result<u64, Failure> {
-    match parse_bytes(text.trim()) {
-        _ if text.trim().is_empty() => Ok(0),
-        Ok(bytes @ 1..) if text.contains(char::is_alphabetic) => Ok(bytes),
-        _ => {
-            Err(invalid("invalid upload limit")
-                .hint("enter a size such as 500 GB, or leave it empty"))
-        }
-    }
-}
-
 async fn invite(
     gateway: &Gateway,
     call: &Call,
     name: &str,
-    warnings: &[String],
+    note: Markup,
 ) -> Result<Response, Failure> {
     let grant = Grant::Invitation(v1::InvitationGrant { account: name.to_owned() });
     let lifetime = Some(INVITATION_LIFETIME);
-    let new = NewToken { grant, lifetime, label: String::new(), frame_sites: Vec::new() };
+    let new = NewToken {
+        grant,
+        lifetime,
+        label: String::new(),
+        frame_sites: Vec::new(),
+        with_location: false,
+    };
     let (_, secret) = gateway.access.issue(call, new).await?;
 
-    let base = gateway.access.link_base(call);
+    let base = gateway.access.invitation_base(call, name)?;
     let content = html! {
-        (notes(warnings))
+        (note)
         p {
-            "Give this link only to " (name) ", who can use it to choose a password. "
+            "Give this link only to " (name) ", who can use it to log in and choose a password. "
             "It works once and expires in " (span(INVITATION_LIFETIME)) "."
         }
         (caveat_note(call, &base))
@@ -308,29 +260,27 @@ async fn invite(
     Ok(Frame::titled("Invitation").narrow(call, content))
 }
 
+/// `typed` is a form that has failed, whose values are shown again.
 fn show(call: &Call, household: &Household, typed: Option<&PersonForm>, note: Markup) -> Response {
-    let ticked = typed.map(|form| &form.folder[..]).unwrap_or_default();
-    let is_limited = typed.is_some_and(|form| form.reach == Some(Reach::Limited));
-    let age_fields = typed.map_or_else(AgeFields::default, |form| AgeFields {
-        age: form.age.clone(),
-        ticked: &form.unrated_folder,
-        typed: &form.unrated_in,
-    });
+    let empty = PersonForm::of(&v1::Account::default());
+    let (new, edited) = match typed {
+        Some(form) if form.action == PersonAction::Add => (form, None),
+        _ => (&empty, typed),
+    };
 
     let content = html! {
         (note)
         (household.notes_on_old_limits)
-        @for person in &household.people { (person_form(person, &household.folders)) }
+        @for person in &household.people {
+            (person_form(person, edited.filter(|form| form.name == person.name), &household.folders))
+        }
         h2 { "Invite someone" }
         form.fields method="post" aria-label="Invite someone" {
             label {
                 "Name"
-                input name="name" value=[typed.map(|form| &form.name)] autocapitalize="none"
-                    autocomplete="off" required;
+                input name="name" value=(new.name) autocapitalize="none" autocomplete="off" required;
             }
-            (role_field(typed.and_then(|form| form.role.as_deref()).unwrap_or_default()))
-            (reach_fields(is_limited, &household.folders, ticked, typed.map_or("", |form| &form.only)))
-            (age_fields.markup(&household.folders))
+            (rights_fields(new, &household.folders))
             .row { button.primary name="action" value="add" { "Invite" } }
         }
         (groups::section(&household.groups, &household.people))
@@ -338,10 +288,24 @@ fn show(call: &Call, household: &Household, typed: Option<&PersonForm>, note: Ma
     Frame::titled("People").narrow(call, content)
 }
 
-fn person_form(person: &v1::Account, tickable: &[String]) -> Markup {
-    let folders = person.only.as_ref().map(|only| &only.paths[..]).unwrap_or_default();
+/// The role of a person, and the limits on what they see.
+fn rights_fields(form: &PersonForm, tickable: &[String]) -> Markup {
     html! {
-        details.panel {
+        (role_field(form.role.as_deref().unwrap_or_default()))
+        (reach_fields(form.reach == Some(Reach::Limited), tickable, &form.folder, &form.only))
+        (AgeFields::of(form).markup(tickable))
+    }
+}
+
+fn person_form(person: &v1::Account, typed: Option<&PersonForm>, tickable: &[String]) -> Markup {
+    let current = PersonForm::of(person);
+    let form = match typed {
+        Some(typed) if typed.action != PersonAction::Remove => typed.rebased_on(&current),
+        _ => current,
+    };
+
+    html! {
+        details.panel open[typed.is_some()] {
             summary {
                 strong { (seen_by::person(&person.name, &person.display_name)) }
                 span.muted {
@@ -355,16 +319,15 @@ fn person_form(person: &v1::Account, tickable: &[String]) -> Markup {
             }
             form.fields method="post" aria-label=(person.name) {
                 input type="hidden" name="name" value=(person.name);
+                (form.shown_field())
                 label {
                     "Display name"
-                    input name="display_name" value=(person.display_name) autocomplete="off" dir="auto";
+                    input name="display_name" value=[&form.display_name] autocomplete="off" dir="auto";
                 }
-                (role_field(&person.role))
-                (reach_fields(person.only.is_some(), tickable, folders, ""))
-                (AgeFields::of(person).markup(tickable))
+                (rights_fields(&form, tickable))
                 label {
                     "Upload limit"
-                    input name="quota" value=(quota_text(person))
+                    input name="quota" value=[&form.quota]
                         placeholder="Optional, e.g. 500 GB";
                 }
                 .row {

@@ -30,8 +30,10 @@ use crate::{
     state::{Gateway, Shared},
     web::parts::{
         chat,
+        errors::form_again,
         forms::{Fields, Question},
         frame::Frame,
+        shown::{EditForm, Setting},
         urls,
         words::span,
     },
@@ -52,7 +54,7 @@ enum Action {
     Remove,
 }
 
-#[derive(Deserialize, Serialize, JsonSchema)]
+#[derive(Clone, Deserialize, Serialize, JsonSchema)]
 pub(crate) struct ChannelForm {
     action: Action,
     /// Whether the user has confirmed the action. If not, `new_key` and `remove` ask first.
@@ -73,6 +75,41 @@ pub(crate) struct ChannelForm {
     /// The wait for a publisher to save. It stays as it is if this is empty.
     grace_ms: Option<u64>,
     chat: Option<String>,
+    /// Hashes of the values that the page has shown.
+    #[serde(default)]
+    shown: String,
+}
+
+impl ChannelForm {
+    /// The form that saves a channel as it is.
+    fn of(channel: &v1::Channel) -> Self {
+        let form = Self {
+            action: Action::Save,
+            confirmed: false,
+            title: String::new(),
+            starts_at: String::new(),
+            name: channel.name.clone(),
+            description: channel.description.clone(),
+            folder: channel.folder.clone(),
+            grace_ms: None,
+            chat: Some(channel.chat().name().to_owned()),
+            shown: String::new(),
+        };
+        Self { shown: form.hashes(), ..form }
+    }
+}
+
+impl EditForm for ChannelForm {
+    const SETTINGS: &[Setting] = &[
+        ("the name", &["name"]),
+        ("the description", &["description"]),
+        ("the folder", &["folder"]),
+        ("the chat", &["chat"]),
+    ];
+
+    fn shown(&self) -> &str {
+        &self.shown
+    }
 }
 
 pub(crate) async fn add(
@@ -95,7 +132,8 @@ pub(crate) async fn control(
     InPath(name): InPath,
     Fields(form): Fields<ChannelForm>,
 ) -> Reply {
-    let id = own_channel(&gateway, &call, &name).await?.id;
+    let channel = own_channel(&gateway, &call, &name).await?;
+    let id = channel.id.clone();
     let back = urls::channel_settings(&id);
     if !form.confirmed
         && let Some((title, consequence)) = form.action.question()
@@ -104,30 +142,16 @@ pub(crate) async fn control(
         return Ok(question.ask(&call, &ChannelForm { confirmed: true, ..form }));
     }
 
-    let ChannelForm { action, title, starts_at, name, description, folder, grace_ms, chat, .. } =
-        form;
-    let next = match action {
+    let next = match form.action {
         Action::GoLive => format!("/live/{}", gateway.live().due_stream(&call, &id).await?),
         Action::Schedule => {
+            let ChannelForm { title, starts_at, .. } = form;
             gateway
                 .create_stream(&call, NewStream { title, starts_at, ..NewStream::default() }, id)
                 .await?;
             "/live".to_owned()
         }
-        Action::Save => {
-            // Browsers send the lines of a text area with CRLF.
-            let description = Some(description.replace("\r\n", "\n"));
-            let edit = ChannelEdit {
-                name: Some(name),
-                description,
-                folder: Some(folder),
-                grace_ms,
-                chat,
-                owner: None,
-            };
-            gateway.control_channel(&call, id, ChannelAction::Set, edit).await?;
-            back
-        }
+        Action::Save => return Box::pin(save(&gateway, &call, &channel, form)).await,
         Action::NewKey => {
             let (channel, key) = gateway
                 .control_channel(&call, id, ChannelAction::SetKey, ChannelEdit::default())
@@ -142,6 +166,32 @@ pub(crate) async fn control(
         }
     };
     Ok(Redirect::to(&next).into_response())
+}
+
+async fn save(gateway: &Gateway, call: &Call, channel: &v1::Channel, form: ChannelForm) -> Reply {
+    let current = ChannelForm::of(channel);
+    let saved = async {
+        form.check_is_current(&current)?;
+        let ChannelForm { name, description, folder, grace_ms, chat, .. } = form.clone();
+        // Browsers send the lines of a text area with CRLF.
+        let description = Some(description.replace("\r\n", "\n"));
+        let edit = ChannelEdit {
+            name: Some(name),
+            description,
+            folder: Some(folder),
+            grace_ms,
+            chat,
+            owner: None,
+        };
+        gateway.control_channel(call, channel.id.clone(), ChannelAction::Set, edit).await
+    };
+
+    let page = urls::channel_settings(&channel.id);
+    let Err(failure) = saved.await else { return Ok(Redirect::to(&page).into_response()) };
+    let fields = settings_form(&page, channel, &form.rebased_on(&current));
+    Ok(form_again(failure, |note| {
+        Frame::titled(&channel.name).narrow(call, html! { (note) (fields) })
+    }))
 }
 
 impl Action {
@@ -186,7 +236,7 @@ fn show(gateway: &Gateway, call: &Call, channel: &v1::Channel, key: Option<Secre
             (fields::encoder_settings(&channel.rtmp_servers, &channel.warnings, key))
         }
         (schedule_form(&action, &zone))
-        (settings_form(&action, channel))
+        (settings_form(&action, channel, &ChannelForm::of(channel)))
     };
     (NOT_STORED, Frame::titled(&channel.name).narrow(call, content)).into_response()
 }
@@ -202,7 +252,7 @@ fn schedule_form(action: &str, zone: &TimeZone) -> Markup {
     }
 }
 
-fn settings_form(action: &str, channel: &v1::Channel) -> Markup {
+fn settings_form(action: &str, channel: &v1::Channel, form: &ChannelForm) -> Markup {
     let in_words = |ms| span(Duration::from_millis(ms));
     let others = GRACE_MINUTES
         .map(|minutes| minutes * 60_000)
@@ -212,20 +262,21 @@ fn settings_form(action: &str, channel: &v1::Channel) -> Markup {
     html! {
         form.fields method="post" action=(action) {
             h2 { "Settings" }
-            label { "Name" input name="name" value=(channel.name) required; }
-            label { "Description" textarea name="description" dir="auto" { (channel.description) } }
-            label { "Folder for new videos" input name="folder" value=(channel.folder); }
+            (form.shown_field())
+            label { "Name" input name="name" value=(form.name) required; }
+            label { "Description" textarea name="description" dir="auto" { (form.description) } }
+            label { "Folder for new videos" input name="folder" value=(form.folder); }
             label {
                 "End a stream after no signal for"
                 select name="grace_ms" {
                     option value="" { (in_words(channel.grace_ms)) }
-                    @for ms in others { option value=(ms) { (in_words(ms)) } }
+                    @for ms in others { option value=(ms) selected[form.grace_ms == Some(ms)] { (in_words(ms)) } }
                 }
             }
             label {
                 "Who can read and post messages"
                 select name="chat" {
-                    @for (mode, label) in chat::MODES { option value=(mode.name()) selected[mode == channel.chat()] { (label) } }
+                    @for (mode, label) in chat::MODES { option value=(mode.name()) selected[form.chat.as_deref() == Some(mode.name())] { (label) } }
                 }
             }
             .row {

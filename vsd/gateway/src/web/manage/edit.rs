@@ -37,7 +37,9 @@ use crate::{
         forms::{Fields, Question, buttons, hidden_fields},
         frame::Frame,
         related::{RelatedQuestion, related_list},
-        seen_by, urls,
+        seen_by,
+        shown::EditForm,
+        urls,
     },
 };
 
@@ -79,6 +81,9 @@ pub(crate) async fn save(
     let video = own_video(&gateway, &call, &name).await?;
     let back = urls::watch_page(&call, &video.id);
 
+    if let Err(conflict) = check_is_current(&form, &video) {
+        return Box::pin(show_again(&gateway, &call, &video, &form, conflict)).await;
+    }
     if let Some(shortfall) = Box::pin(find_shortfall(&gateway, &call, &video, &form)).await {
         return Ok(ask_about_shortfall(&call, shortfall, form, &back));
     }
@@ -107,13 +112,39 @@ pub(crate) async fn save(
 
     // The next attempt starts from the video as it is now.
     let video = own_video(&gateway, &call, &video.id).await?;
-    let typed = VideoForm { revision: video.revision, ..form };
     if failure.code == ErrorCode::NotConfirmed {
         return Ok(Question::about_move(&failure, &back)
-            .ask(&call, &VideoForm { confirmed: true, ..typed }));
+            .ask(&call, &VideoForm { confirmed: true, ..rebased(&form, &video) }));
     }
-    let forms = forms(&gateway, &call, &video, &typed).await?;
-    Ok(form_again(failure, |note| show(&call, html! { (note) (forms) })))
+    Box::pin(show_again(&gateway, &call, &video, &form, failure)).await
+}
+
+/// A script may send only the revision that it has seen, which does not tell what has changed.
+fn check_is_current(form: &VideoForm, video: &v1::Video) -> Result<(), Failure> {
+    form.check_is_current(&VideoForm::of(video))?;
+    if form.revision != video.revision {
+        return Err(Failure::new(
+            ErrorCode::Conflict,
+            "someone else changed this video while you were editing",
+        )
+        .hint("check the form and save again, or cancel"));
+    }
+    Ok(())
+}
+
+fn rebased(form: &VideoForm, video: &v1::Video) -> VideoForm {
+    VideoForm { revision: video.revision, ..form.rebased_on(&VideoForm::of(video)) }
+}
+
+async fn show_again(
+    gateway: &Gateway,
+    call: &Call,
+    video: &v1::Video,
+    form: &VideoForm,
+    failure: Failure,
+) -> Reply {
+    let forms = forms(gateway, call, video, &rebased(form, video)).await?;
+    Ok(form_again(failure, |note| show(call, html! { (note) (forms) })))
 }
 
 async fn apply(
@@ -122,14 +153,6 @@ async fn apply(
     video: &v1::Video,
     form: &VideoForm,
 ) -> Result<(), Failure> {
-    if form.revision != video.revision {
-        return Err(Failure::new(
-            ErrorCode::Conflict,
-            "someone else changed this video while you were editing",
-        )
-        .hint("save again to overwrite their changes, or cancel"));
-    }
-
     let before = VideoForm::of(video);
     let edit = form.changes_to(&before)?;
     gateway
@@ -316,6 +339,7 @@ async fn forms(
     Ok(html! {
         form.fields method="post" data-guarded {
             input type="hidden" name="revision" value=(form.revision);
+            (form.shown_field())
             label { "Title" input name="title" value=(form.title) required; }
             // Browsers drop the first line break of a text area.
             label { "Description" textarea name="description" rows="3" { "\n" (form.description) } }

@@ -19,12 +19,16 @@ use vsd_access::video_edit::NewViewers;
 use vsd_library::videos::change::Edit;
 
 use super::audience::Audience;
+use crate::web::parts::shown::{EditForm, Setting};
 
 /// The details of a video, as the page shows and sends them.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub(crate) struct VideoForm {
     /// The revision that the page has shown.
     pub(super) revision: u64,
+    /// Hashes of the values that the page has shown.
+    #[serde(default)]
+    pub(super) shown: String,
     pub(super) title: String,
     pub(super) description: String,
     /// One on each line.
@@ -77,6 +81,30 @@ pub(crate) struct VideoForm {
     pub(super) stored: BTreeSet<Field>,
 }
 
+impl EditForm for VideoForm {
+    const SETTINGS: &[Setting] = &[
+        ("the title", &["title"]),
+        ("the description", &["description"]),
+        ("the tags", &["tags"]),
+        ("the folder", &["folder"]),
+        ("the date", &["recorded"]),
+        ("the series", &["series", "season", "episode"]),
+        ("the year", &["year"]),
+        ("the kind", &["kind", "edition", "extra_of"]),
+        ("the genres", &["genres"]),
+        ("the directors", &["directors"]),
+        ("the cast", &["cast"]),
+        ("the rating", &["rating"]),
+        ("the age rating", &["age_rating"]),
+        ("the collection", &["set"]),
+        ("the viewers", &["audience", "viewer"]),
+    ];
+
+    fn shown(&self) -> &str {
+        &self.shown
+    }
+}
+
 impl VideoForm {
     pub(super) fn of(video: &v1::Video) -> Self {
         let tags = video.tags.iter().filter(|tag| tag.key != FOLDER_TAG);
@@ -85,7 +113,8 @@ impl VideoForm {
         let stored = Field::ALL.into_iter().filter(|field| field.has_value_in(&facts)).collect();
         let about = facts.about.unwrap_or_default();
         let cast = about.cast.iter().map(|actor| tag_text(&actor.name, &actor.role));
-        Self {
+        let form = Self {
+            shown: String::new(),
             revision: video.revision,
             title: video.title.clone(),
             description: video.description.clone(),
@@ -119,7 +148,8 @@ impl VideoForm {
             anyway: false,
             with_related: None,
             stored,
-        }
+        };
+        Self { shown: form.hashes(), ..form }
     }
 
     /// The edit that turns `before` into this form. It has only what differs, so that a title or a

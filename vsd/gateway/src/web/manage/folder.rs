@@ -22,13 +22,14 @@ use crate::{
         errors::{for_people, form_again},
         forms::{Fields, Question, buttons},
         frame::Frame,
+        shown::{EditForm, Setting},
         urls::{changed_folder_page, folder_page},
     },
 };
 
 const TITLE: &str = "Edit folder";
 
-#[derive(Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(default)]
 pub(crate) struct FolderForm {
     folder: String,
@@ -38,6 +39,31 @@ pub(crate) struct FolderForm {
     viewer: Vec<String>,
     /// Whether the consequences that a question has named are meant.
     confirmed: bool,
+    /// Hashes of the values that the page has shown.
+    shown: String,
+}
+
+impl EditForm for FolderForm {
+    const SETTINGS: &[Setting] = &[("the viewers", &["audience", "viewer"])];
+
+    fn shown(&self) -> &str {
+        &self.shown
+    }
+}
+
+/// The form for a folder as it is now.
+async fn current_form(gateway: &Gateway, call: &Call, folder: &str) -> Result<FolderForm, Failure> {
+    let (audience, viewer) =
+        Audience::of(gateway.library().own_viewers(&call.caller, folder).await?);
+    let folder = folder.to_owned();
+    let form = FolderForm {
+        to: folder.clone(),
+        folder,
+        audience: Some(audience),
+        viewer,
+        ..FolderForm::default()
+    };
+    Ok(FolderForm { shown: form.hashes(), ..form })
 }
 
 pub(crate) async fn page(
@@ -45,9 +71,7 @@ pub(crate) async fn page(
     call: Call,
     Fields(asked): Fields<FolderForm>,
 ) -> Reply {
-    let (audience, viewer) =
-        Audience::of(gateway.library().own_viewers(&call.caller, &asked.folder).await?);
-    let form = FolderForm { to: asked.folder.clone(), audience: Some(audience), viewer, ..asked };
+    let form = current_form(&gateway, &call, &asked.folder).await?;
     Ok(Frame::titled(TITLE).narrow(&call, fields(&gateway, &call, &form).await?))
 }
 
@@ -64,6 +88,7 @@ pub(crate) async fn save(
                 .ask(&call, &FolderForm { confirmed: true, ..form }))
         }
         Err(failure) => {
+            let form = form.rebased_on(&current_form(&gateway, &call, &form.folder).await?);
             let fields = fields(&gateway, &call, &form).await?;
             Ok(form_again(failure, |note| {
                 Frame::titled(TITLE).narrow(&call, html! { (note) (fields) })
@@ -100,10 +125,9 @@ async fn apply(gateway: &Gateway, call: &Call, form: &FolderForm) -> Result<Vec<
         dry_run: false,
     });
 
-    let before = Audience::of(library.own_viewers(&call.caller, &form.folder).await?);
-    let mut ticked = form.viewer.clone();
-    ticked.sort();
-    let new_audience = form.audience.filter(|new| (*new, ticked) != before);
+    let before = current_form(gateway, call, &form.folder).await?;
+    form.check_is_current(&before)?;
+    let new_audience = if form.hashes() == before.shown { None } else { form.audience };
     let viewers = new_audience.map(|audience| v1::SetFolderViewersRequest {
         folder: form.folder.clone(),
         viewers: audience.viewers(&form.viewer),
@@ -176,6 +200,7 @@ async fn fields(gateway: &Gateway, call: &Call, form: &FolderForm) -> Result<Mar
     Ok(html! {
         form.fields method="post" {
             input type="hidden" name="folder" value=(form.folder);
+            (form.shown_field())
             label { "Path, such as Holidays/2024" input name="to" value=(form.to) required; }
             (audience)
             (buttons("Save", &folder_page(&form.folder)))

@@ -27,8 +27,10 @@ use crate::{
     state::{Gateway, Shared},
     web::parts::{
         cards::more_button,
+        errors::form_again,
         forms::{Fields, Question, buttons},
         frame::Frame,
+        shown::{EditForm, Setting},
         urls::{self, on_this_site},
     },
 };
@@ -75,6 +77,21 @@ pub(crate) struct PlaylistForm {
     /// The page to return to; that of the playlist by default.
     #[serde(default)]
     back: String,
+    /// Hashes of the values that the page has shown.
+    #[serde(default)]
+    shown: String,
+}
+
+impl EditForm for PlaylistForm {
+    const SETTINGS: &[Setting] = &[
+        ("the name", &["name"]),
+        ("the viewers", &["audience", "viewer"]),
+        ("the contributors", &["contributor"]),
+    ];
+
+    fn shown(&self) -> &str {
+        &self.shown
+    }
 }
 
 pub(crate) async fn page(
@@ -98,7 +115,8 @@ pub(crate) async fn page(
 
     let path = urls::playlist_page(&call, &playlist.id);
     let url = |from: u64| format!("{path}/edit?from={from}");
-    let details = details_form(&gateway, &call, playlist, &path).await?;
+    let details =
+        details_form(&gateway, &call, playlist, &PlaylistForm::of(playlist), &path).await?;
     let content = html! {
         ol.lines.order {
             @for (position, video) in (from + 1..).zip(listed.videos()) {
@@ -143,6 +161,7 @@ async fn details_form(
     gateway: &Gateway,
     call: &Call,
     playlist: &v1::Playlist,
+    form: &PlaylistForm,
     path: &str,
 ) -> Result<Markup, Failure> {
     if playlist.kind() != PlaylistKind::Named {
@@ -150,30 +169,31 @@ async fn details_form(
     }
 
     // Only those who upload are told which accounts there are.
-    let (audience, ticked) = Audience::of(playlist.viewers.clone());
+
     let viewers = if call.caller.has(Scope::Upload) {
-        audience_fields(gateway, call, Some(audience), &ticked).await?
+        audience_fields(gateway, call, form.audience, &form.viewer).await?
     } else {
         let choices = [
             ("everyone", Audience::Everyone, "Everyone with an account"),
             ("chosen", Audience::Chosen, "Private"),
         ];
         html! {
-            @for name in &ticked { input type="hidden" name="viewer" value=(name); }
+            @for name in &form.viewer { input type="hidden" name="viewer" value=(name); }
             fieldset {
                 legend { "Who can see it" }
                 @for (value, choice, label) in choices {
-                    label.row { input type="radio" name="audience" value=(value) checked[audience == choice]; (label) }
+                    label.row { input type="radio" name="audience" value=(value) checked[form.audience == Some(choice)]; (label) }
                 }
             }
         }
     };
 
-    let contributors = contributor_fields(gateway, call, playlist).await?;
+    let contributors = contributor_fields(gateway, call, playlist, &form.contributor).await?;
     Ok(html! {
         form.fields method="post" action=(path) {
             input type="hidden" name="action" value="save";
-            label { "Name" input name="name" value=(playlist.name) required maxlength=(PLAYLIST_NAME_CHARS_MAX); }
+            (form.shown_field())
+            label { "Name" input name="name" value=[&form.name] required maxlength=(PLAYLIST_NAME_CHARS_MAX); }
             (viewers)
             (contributors)
             (buttons("Save", path))
@@ -186,6 +206,7 @@ async fn contributor_fields(
     gateway: &Gateway,
     call: &Call,
     playlist: &v1::Playlist,
+    ticked: &[String],
 ) -> Result<Markup, Failure> {
     if call.caller.account().is_none() || !call.caller.has(Scope::Upload) {
         return Ok(Markup::default());
@@ -199,12 +220,12 @@ async fn contributor_fields(
         .map(|group| format!("{GROUP_PREFIX}{}", group.name));
     let accounts = gateway.access.list_accounts().await?.into_iter().map(|account| account.name);
     Ok(html! {
-        details open[!playlist.contributors.is_empty()] {
+        details open[!ticked.is_empty()] {
             summary { "Let others add to it" }
             input type="hidden" name="with_contributors" value="true";
             @for name in groups.chain(accounts).filter(|name| *name != playlist.owner) {
                 label.row {
-                    input type="checkbox" name="contributor" value=(name) checked[playlist.contributors.contains(&name)];
+                    input type="checkbox" name="contributor" value=(name) checked[ticked.contains(&name)];
                     (name.replace(GROUP_PREFIX, "Group ")) " can add"
                 }
             }
@@ -237,6 +258,10 @@ pub(crate) async fn change(
         .ask(&call, &confirmed));
     }
 
+    if matches!(form.action, Action::Save) {
+        return Box::pin(save(&gateway, &call, &name, form, &back)).await;
+    }
+
     let next_page = if matches!(form.action, Action::Delete) { "/playlist" } else { &back };
     match gateway
         .library()
@@ -251,7 +276,46 @@ pub(crate) async fn change(
     }
 }
 
+async fn save(gateway: &Gateway, call: &Call, name: &str, form: PlaylistForm, back: &str) -> Reply {
+    let playlist = gateway.library().playlist(&call.caller, name).await?.described;
+    let current = PlaylistForm::of(&playlist);
+    let saved = async {
+        form.check_is_current(&current)?;
+        let request = v1::ChangePlaylistRequest::of(name, form.clone().into_change());
+        gateway.library().change_playlist(call, request).await
+    };
+    let failure = match saved.await {
+        Ok(_) => return Ok(Redirect::to(back).into_response()),
+        Err(failure) if !playlist.may_change => return Err(failure.into()),
+        Err(failure) => failure,
+    };
+
+    let path = urls::playlist_page(call, &playlist.id);
+    let details = details_form(gateway, call, &playlist, &form.rebased_on(&current), &path).await?;
+    let title = format!("Edit “{}”", playlist.name);
+    Ok(form_again(failure, |note| Frame::titled(&title).narrow(call, html! { (note) (details) })))
+}
+
 impl PlaylistForm {
+    /// The form that saves a playlist as it is.
+    fn of(playlist: &v1::Playlist) -> Self {
+        let (audience, viewer) = Audience::of(playlist.viewers.clone());
+        let form = Self {
+            action: Action::Save,
+            video: Vec::new(),
+            position: None,
+            name: Some(playlist.name.clone()),
+            audience: Some(audience),
+            viewer,
+            with_contributors: true,
+            contributor: playlist.contributors.clone(),
+            confirmed: false,
+            back: String::new(),
+            shown: String::new(),
+        };
+        Self { shown: form.hashes(), ..form }
+    }
+
     fn into_change(self) -> Change {
         let Self { action, video: videos, position, name, audience, viewer, confirmed, .. } = self;
         let place = |videos| v1::PlaceVideos {

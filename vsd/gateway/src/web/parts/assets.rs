@@ -60,6 +60,7 @@ const ASSETS: &[(&str, &[u8])] = assets![
     "streams/status.js",
     "streams/watch.js",
     "streams/webrtc.js",
+    "upload/batches.js",
     "upload/files.js",
     "upload/page.js",
     "upload/requests.js",

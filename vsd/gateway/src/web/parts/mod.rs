@@ -12,6 +12,7 @@ pub(crate) mod related;
 pub(super) mod seen_by;
 pub(super) mod selection_bar;
 pub(super) mod share_link;
+pub(super) mod shown;
 pub(super) mod titles;
 pub(crate) mod urls;
 pub(super) mod words;
