@@ -144,7 +144,7 @@ fn sharing_several_videos_leaves_a_playlist_only_with_its_link() {
     let post = |form: String| {
         library.ask("POST", "/share", &[FORM, ("authorization", &bearer)], &form).status
     };
-    let playlists = || vsctl(ana, "playlist ls").ok().out().matches("tiny-1 and 1 more").count();
+    let playlists = || vsctl(ana, "playlist ls").ok().out().matches("2 videos").count();
 
     vsctl(ana, &format!("share {first} {of_admin}")).exits_nonzero();
     assert_eq!(post(format!("video={first}&video={of_admin}")), 403);

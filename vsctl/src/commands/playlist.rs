@@ -39,7 +39,7 @@ Examples:
   vsctl playlist create \"Summer 2024\" Beach Harbour
   vsctl playlist create Algebra --viewers group:class-9
 
-By default, a playlist is visible to all accounts. Each account sees only the
+A playlist is private unless you name viewers. Each account sees only the
 videos that it already has access to.";
 const ADD_AFTER_HELP: &str = "\
 Examples:
@@ -197,9 +197,7 @@ pub(crate) async fn run(command: PlaylistCommand, app: &App) -> anyhow::Result<E
     let changed = match command {
         PlaylistCommand::Ls { owner } => return ls(&owner.unwrap_or_default(), app).await,
         PlaylistCommand::Show { playlist } => return show(&playlist.playlist, app).await,
-        PlaylistCommand::Create { name, ids, viewers } => {
-            create(name, &ids, viewers.chosen(), app).await?
-        }
+        PlaylistCommand::Create { name, ids, viewers } => create(name, &ids, &viewers, app).await?,
         PlaylistCommand::Add(args) => add(args, app).await?,
         PlaylistCommand::Mv(args) => mv(args, app).await?,
         PlaylistCommand::Rm(args) => rm(args, app).await?,
@@ -247,7 +245,7 @@ async fn show(name: &str, app: &App) -> anyhow::Result<Exit> {
 async fn create(
     name: String,
     ids: &[String],
-    viewers: Option<v1::Viewers>,
+    viewers: &ViewersArgs,
     app: &App,
 ) -> Result<v1::Playlist, Failure> {
     // A mistyped video must not leave an empty playlist behind.
@@ -255,7 +253,8 @@ async fn create(
 
     let request = v1::CreatePlaylistRequest {
         name,
-        viewers,
+        viewers: viewers.chosen(),
+        everyone: viewers.everyone,
         source: String::new(),
         videos_to_share: Vec::new(),
         dry_run: app.dry_run,

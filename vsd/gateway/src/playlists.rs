@@ -40,8 +40,10 @@ pub(crate) struct ListParams {
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewPlaylist {
     name: String,
-    /// Names of accounts and `group:NAME`. Without this, every account sees it.
-    viewers: Option<Vec<String>>,
+    /// Names of accounts and `group:NAME`, or null for every account. Without this, the playlist is private.
+    #[serde(default, deserialize_with = "audience")]
+    #[schemars(with = "Option<Vec<String>>")]
+    viewers: Option<Audience>,
 }
 
 /// What is left out stays as it is.
@@ -120,8 +122,12 @@ pub(crate) async fn create(
     _: NoParams,
     JsonBody(new): JsonBody<NewPlaylist>,
 ) -> Reply {
-    let viewers = new.viewers.map(|names| v1::Viewers { names });
-    let request = v1::CreatePlaylistRequest { name: new.name, viewers, ..Default::default() };
+    let mut request = v1::CreatePlaylistRequest { name: new.name, ..Default::default() };
+    match new.viewers {
+        Some(Audience::Viewers(viewers)) => request.viewers = Some(viewers),
+        Some(Audience::Everyone(everyone)) => request.everyone = everyone,
+        None => {}
+    }
     let playlist = gateway.library().create_playlist(&call, request).await?;
     Ok((StatusCode::CREATED, json(&PlaylistRow::new(&playlist))).into_response())
 }

@@ -257,13 +257,14 @@ fn to_wire(
     v1::ChatMessage { number, author, text, position_ms, posted_at_ms: posted_ms }
 }
 
-/// Returns the chat mode of a new stream or channel. Those who write in a folder with viewers do not expect guests to read.
+/// Returns the chat mode of a new stream or channel. Those who write beside a private one do not expect guests to read.
 pub(crate) fn default_mode(
     view: &View<'_>,
     folder: &FolderPath,
     access: &VideoAccess,
 ) -> Result<ChatMode, Failure> {
-    let is_restricted = view.folder_rules()?.covering(folder, access.owner).next().is_some();
+    let is_restricted = access.viewers.is_some()
+        || view.folder_rules()?.covering(folder, access.owner).next().is_some();
     Ok(if is_restricted { ChatMode::Accounts } else { ChatMode::Everyone })
 }
 

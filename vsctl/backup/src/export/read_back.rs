@@ -258,7 +258,7 @@ async fn restore_playlist(
     let id = if playlist.kind == Kind::Named {
         let request = v1::CreatePlaylistRequest {
             name: playlist.name,
-            viewers: playlist.viewers.map(|_| v1::Viewers::default()),
+            everyone: playlist.viewers.is_none(),
             source: playlist.source.unwrap_or_else(|| format!("export {}", playlist.id)),
             ..Default::default()
         };

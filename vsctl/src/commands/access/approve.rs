@@ -46,30 +46,15 @@ pub(crate) struct ApproveArgs {
     /// Log in as this account (admins only) [default: yours]
     #[arg(long, value_name = "NAME")]
     user: Option<String>,
-    /// watch, watch-private or all [default: watch if interactive, else all]
-    #[arg(long, value_name = "WHAT", value_parser = one_of(&RIGHTS), hide_possible_values = true)]
-    rights: Option<DeviceRights>,
+    /// watch, watch-private or all
+    #[arg(long, value_name = "WHAT", default_value = "watch", value_parser = one_of(&RIGHTS), hide_possible_values = true)]
+    rights: DeviceRights,
     /// Set a PIN that is required to switch to this user on the TV
     #[arg(long)]
     pin: bool,
     /// Read the PIN from standard input
     #[arg(long, conflicts_with = "pin")]
     pin_stdin: bool,
-}
-
-impl ApproveArgs {
-    /// A script that names no rights gives all, as it always has.
-    async fn rights(&self, app: &App) -> Result<DeviceRights, Failure> {
-        let rights = match self.rights {
-            Some(rights) => rights,
-            None if self.pin || self.pin_stdin => DeviceRights::Watch,
-            None if app.ui.asks() => DeviceRights::Watch,
-            None => DeviceRights::All,
-        };
-
-        app.check_cluster_version().await?;
-        Ok(rights)
-    }
 }
 
 row! {
@@ -89,7 +74,8 @@ static APPROVAL: Schema = Schema { id: "id", keys: keys::<ApprovalRow>, columns:
 /// Runs `vsctl login approve`.
 pub(super) async fn run(args: ApproveArgs, app: &App) -> anyhow::Result<Exit> {
     APPROVAL.check(&app.style)?;
-    let rights = args.rights(app).await?;
+    app.check_cluster_version().await?;
+    let rights = args.rights;
     let pin = if args.pin || args.pin_stdin {
         prompt::password("PIN", args.pin_stdin, app).await?
     } else {
@@ -101,7 +87,7 @@ pub(super) async fn run(args: ApproveArgs, app: &App) -> anyhow::Result<Exit> {
     let request = v1::ApproveLoginRequest {
         code: args.code,
         account: args.user.unwrap_or_default(),
-        rights: rights.into(),
+        rights: Some(rights.into()),
         pin,
         dry_run: true,
     };

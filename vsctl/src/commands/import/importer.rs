@@ -233,8 +233,7 @@ impl Importer<'_> {
         let Some(of_site) = of_site else { return Ok(()) };
 
         let placed = self.known.notes.placed.entry(of_site.source.clone()).or_default();
-        let completed =
-            playlist::complete(of_site, &videos, placed, self.is_private, self.app).await;
+        let completed = playlist::complete(of_site, &videos, placed, self.app).await;
         self.work_dir.write_notes(&self.known.notes)?;
         self.report.add_playlist(url, completed)
     }

@@ -18,7 +18,7 @@ pub(super) async fn complete(
     of_site: WebPlaylist,
     videos: &[String],
     placed: &mut BTreeSet<String>,
-    is_private: bool,
+
     app: &App,
 ) -> Result<Option<v1::Playlist>, Failure> {
     if videos.iter().all(|video| placed.contains(video)) {
@@ -26,13 +26,7 @@ pub(super) async fn complete(
     }
 
     let WebPlaylist { name, source } = of_site;
-    let request = v1::CreatePlaylistRequest {
-        name,
-        source,
-        viewers: is_private.then(v1::Viewers::default),
-        videos_to_share: Vec::new(),
-        dry_run: false,
-    };
+    let request = v1::CreatePlaylistRequest { name, source, ..Default::default() };
     let id = app.mutate(request, rpc!(playlists.create_playlist)).await?.id;
 
     let listed = browse(Shelf::Playlist, &id, 0, u32::MAX, app).await?;

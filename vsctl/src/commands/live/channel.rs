@@ -96,7 +96,7 @@ pub(crate) struct AddArgs {
     grace: Option<u64>,
     /// Who can use the chat: everyone, accounts or off
     ///
-    /// Defaults to accounts if the folder has a viewer list, otherwise everyone.
+    /// Defaults to accounts if it or its folder is private, otherwise everyone.
     #[arg(long, value_name = "MODE", value_parser = ChatMode::from_name)]
     chat: Option<ChatMode>,
 }

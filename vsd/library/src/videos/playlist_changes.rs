@@ -57,15 +57,16 @@ impl Library {
             CommandOrigin::Client(client, number) => format!("{client:?} {number}").into_bytes(),
             _ => rand::random::<[u8; 16]>().to_vec(),
         };
+        let viewers = match request.viewers {
+            None if request.everyone => None,
+            named => Some(find_viewers(&view, &named.unwrap_or_default().names)?),
+        };
         let mut playlist = PlaylistRecord {
             id: PlaylistRecord::id_of(owner, &seed),
             kind: PlaylistKind::Named,
             name: request.name.trim().to_owned(),
             owner,
-            viewers: request
-                .viewers
-                .map(|viewers| find_viewers(&view, &viewers.names))
-                .transpose()?,
+            viewers,
             source: Some(request.source).filter(|source| !source.is_empty()),
             created_ms: 0,
             changed_ms: 0,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use vs_core::text::counted;
 use vs_core::{
     error::{ErrorCode, Failure},
     limit::PAGE_ITEMS_MAX,
@@ -15,13 +16,10 @@ use vsd_core_state::{
 
 use super::{find::find_own_video, service::Library};
 
-/// Returns the usual name of such a playlist.
+/// The name of a playlist of these many videos. It has none of their titles, which would outlast a purge there.
 #[must_use]
-pub fn usual_name(first_title: &str, videos: usize) -> String {
-    match videos {
-        0 | 1 => format!("{first_title:.150}"),
-        _ => format!("{first_title:.150} and {} more", videos - 1),
-    }
+pub fn usual_name(videos: usize) -> String {
+    counted(videos, "video")
 }
 
 impl Library {
@@ -54,10 +52,11 @@ impl Library {
 
         let create = v1::CreatePlaylistRequest {
             name: match request.name.trim() {
-                "" => usual_name(&videos[0].naming().title, videos.len()),
+                "" => usual_name(videos.len()),
                 name => name.to_owned(),
             },
-            viewers: caller.account().map(|_| v1::Viewers::default()),
+            viewers: None,
+            everyone: false,
             source: format!("selection {}", request.source),
             videos_to_share: Vec::new(),
             dry_run: request.dry_run,

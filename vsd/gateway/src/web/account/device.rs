@@ -66,14 +66,14 @@ pub(crate) struct Approval {
     pin: String,
 }
 
-/// What the device may do. The page always sends it, so the default is for scripts.
+/// What the device may do.
 #[derive(Clone, Copy, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "DeviceRights")]
 enum Rights {
+    #[default]
     Watch,
     WatchPrivate,
-    #[default]
     All,
 }
 
@@ -241,7 +241,7 @@ pub(crate) async fn approve(
     let request = v1::ApproveLoginRequest {
         code: code.clone(),
         account,
-        rights: rights.into(),
+        rights: Some(rights.into()),
         pin,
         dry_run: false,
     };

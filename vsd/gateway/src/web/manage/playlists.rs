@@ -47,8 +47,9 @@ struct AddVideosFields<'a> {
 #[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct NewPlaylistForm {
     name: String,
+    /// Whether every account sees it.
     #[serde(default)]
-    private: bool,
+    everyone: bool,
     /// The videos that it begins with.
     #[serde(default)]
     video: Vec<String>,
@@ -132,7 +133,7 @@ fn new_playlist_form(call: &Call, videos: &[String]) -> Markup {
             @for video in videos { input type="hidden" name="video" value=(video); }
             label { "Playlist name" input name="name" required maxlength=(PLAYLIST_NAME_CHARS_MAX); }
             @if call.caller.account().is_some() {
-                label.row { input type="checkbox" name="private" value="true" checked; "Hide from other accounts" }
+                label.row { input type="checkbox" name="everyone" value="true"; "Show to all accounts" }
             }
             .row { button.primary { "Create playlist" } }
         }
@@ -144,8 +145,11 @@ pub(crate) async fn create(
     call: Call,
     Fields(form): Fields<NewPlaylistForm>,
 ) -> Reply {
-    let viewers = form.private.then(v1::Viewers::default);
-    let request = v1::CreatePlaylistRequest { name: form.name, viewers, ..Default::default() };
+    let request = v1::CreatePlaylistRequest {
+        name: form.name,
+        everyone: form.everyone,
+        ..Default::default()
+    };
     let playlist = gateway.library().create_playlist(&call, request).await?;
 
     if !form.video.is_empty() {
