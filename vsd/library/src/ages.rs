@@ -25,8 +25,7 @@ pub async fn update_ages<'a>(meta: &'a Meta, cause: AgeCause<'a>) -> Result<(), 
     // A follower may not have the change yet.
     meta.read().await?;
     let (state, catalog) = meta.catalog().await?;
-    let OutdatedAges { of_films, inherited, cuts } =
-        block_in_place(|| catalog.outdated_ages(cause));
+    let OutdatedAges { of_films, inherited, own } = block_in_place(|| catalog.outdated_ages(cause));
     drop(catalog);
 
     // The age of a lost film becomes an inherited one, so those are stored first.
@@ -36,20 +35,21 @@ pub async fn update_ages<'a>(meta: &'a Meta, cause: AgeCause<'a>) -> Result<(), 
     for ages in of_films.chunks(PAGE_ITEMS_MAX as usize) {
         meta.change_as_node(LibraryCommand::FilmAgesSet { ages: ages.to_vec() }).await?;
     }
-    for (cut, age) in cuts {
-        if let Some(cut) = state.view().video(cut)? {
-            meta.change_as_node(rating_edit(cut, age)).await?;
+    for (id, age) in own {
+        if let Some(video) = state.view().video(id)? {
+            meta.change_as_node(rating_edit(video, age)).await?;
         }
     }
     Ok(())
 }
 
-/// Returns the edit that rates a cut. Unlike a derived age, that outlasts its source, and is in backups and exports.
-fn rating_edit(cut: VideoRecord, age: u8) -> LibraryCommand {
-    let about = About { age_rating: Some(age.to_string()), ..*cut.facts.about.unwrap_or_default() };
+/// Returns the edit that rates a video. Unlike a derived age, that outlasts its source, and is in backups and exports.
+fn rating_edit(video: VideoRecord, age: u8) -> LibraryCommand {
+    let about =
+        About { age_rating: Some(age.to_string()), ..*video.facts.about.unwrap_or_default() };
     LibraryCommand::VideoEdit {
-        video: cut.id,
-        expected_revision: Some(cut.revision),
+        video: video.id,
+        expected_revision: Some(video.revision),
         title: None,
         description: None,
         tags_set: BTreeMap::new(),
@@ -83,6 +83,15 @@ pub(crate) async fn age_for_new(
     }
     let (_, catalog) = meta.catalog().await?;
     Ok(block_in_place(|| catalog.age_for_new(video, sha256)))
+}
+
+/// Lists the videos whose ages have to be updated after this one is purged.
+pub(crate) async fn heirs_of_age(meta: &Meta, id: VideoId) -> Result<Vec<VideoId>, Failure> {
+    if !has_age_limits(meta)? {
+        return Ok(Vec::new());
+    }
+    let (_, catalog) = meta.catalog().await?;
+    Ok(block_in_place(|| catalog.heirs_of_age(id)))
 }
 
 fn has_age_limits(meta: &Meta) -> Result<bool, Failure> {

@@ -21,7 +21,11 @@ use vsd_core_state::{
     meta::{
         Command, LibraryCommand, View,
         command::library::VideoChange,
-        table::{Response, Scope, SettingName, VideoRecord, edit_basis::EditBasis},
+        table::{
+            Response, Scope, SettingName, VideoRecord,
+            edit_basis::EditBasis,
+            receipts::{Receipt, Received},
+        },
     },
 };
 
@@ -30,7 +34,7 @@ use super::{
     folders::check_move,
     service::Library,
 };
-use crate::ages::{AgeCause, update_ages_or_warn};
+use crate::ages::{AgeCause, heirs_of_age, update_ages_or_warn};
 
 /// What is to be done with a video.
 #[derive(Clone, Debug)]
@@ -291,8 +295,10 @@ impl Library {
             return as_before();
         }
         let purged = is_purge.then(as_before).transpose()?;
+        let heirs = if is_purge { heirs_of_age(&self.meta, record.id).await? } else { Vec::new() };
         if is_removal {
             self.hand_progress_to_copies(&record).await?;
+            self.note_removals(&call.caller, &[record.id]).await?;
         }
 
         let response = match for_relatives {
@@ -306,7 +312,36 @@ impl Library {
             None => self.meta.propose_for(call, command).await?,
         };
         let changed = self.changed_video(&call.caller, response).await?;
+        if !heirs.is_empty() {
+            update_ages_or_warn(&self.meta, AgeCause::Changed(&heirs)).await;
+        }
         Ok(changed.or(purged).unwrap_or_default())
+    }
+
+    /// Remembers that an editor has removed the videos of others. When the trash purges one, only its owner gets a receipt,
+    /// and the editor's next upload of the file would publish it.
+    pub(super) async fn note_removals(
+        &self,
+        caller: &Caller,
+        videos: &[VideoId],
+    ) -> Result<(), Failure> {
+        let state = self.meta.local();
+        let view = state.view();
+        let Some(owner) = caller.viewer() else { return Ok(()) };
+
+        let mut receipts = Vec::new();
+        for id in videos {
+            if let Some(video) = view.video(*id)?
+                && !caller.controls(&video.access)
+                && let Some(sha256) = view.asset(video.asset)?.and_then(|asset| asset.sha256)
+            {
+                receipts.push(Receipt { owner, item: Received::Purged { sha256 } });
+            }
+        }
+        if !receipts.is_empty() && view.upgrade()?.is_current() {
+            self.meta.change_as_node(LibraryCommand::ReceiptsAdd { receipts }).await?;
+        }
+        Ok(())
     }
 
     /// The command for an edit that this node's own state allows, with the records that allow it.

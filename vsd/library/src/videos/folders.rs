@@ -290,12 +290,7 @@ pub(crate) fn check_move(
 ) -> Result<(), Failure> {
     let mut widening = Widening::new(view, None, wall_ms())?;
     for video in videos {
-        // The age that it has inherited from the folder of a series may not come along.
-        let folder = video.folder();
-        let may_lose_age = video.inherited_age.is_some() && !folder.contains(to);
-        let moved = may_lose_age.then(|| VideoRecord { inherited_age: None, ..video.clone() });
-        widening
-            .compare(Placed::new(video, &folder), Placed::new(moved.as_ref().unwrap_or(video), to));
+        widening.compare(Placed::new(video, &video.folder()), Placed::new(video, to));
     }
     check_not_wider(view, widening)
 }

@@ -37,8 +37,9 @@ pub enum AgeCause<'a> {
 pub struct OutdatedAges {
     pub of_films: Vec<(VideoId, Option<u8>)>,
     pub inherited: Vec<(VideoId, Option<u8>)>,
-    /// The cuts whose source is rated more strictly than they are.
-    pub cuts: Vec<(VideoId, u8)>,
+    /// The videos that need a rating of their own: cuts whose source is rated more strictly than they are, and videos whose
+    /// inherited age has lost its source.
+    pub own: Vec<(VideoId, u8)>,
 }
 
 /// The strictest rating of the series in each folder that is one's own.
@@ -127,7 +128,8 @@ impl Catalog {
                 AgeCause::Listed(id) => id == video.id,
                 AgeCause::Anything | AgeCause::Changed(_) => false,
             };
-            let mut inherited = self.inherited_age_for(video, &series, SOURCES_MAX);
+            let derived = self.inherited_age_for(video, &series, SOURCES_MAX);
+            let mut inherited = derived;
             if !may_lower {
                 let of_lost_film =
                     if of_film < video.ages.of_film { video.ages.of_film } else { None };
@@ -137,12 +139,21 @@ impl Catalog {
                 outdated.inherited.push((video.id, inherited));
             }
 
+            // Another new video may still have the cautious age that it was listed with.
+            let is_kept = inherited > derived.max(of_film) && !matches!(cause, AgeCause::Listed(_));
             let of_source = video.cut_from.and_then(|source| self.rated_age(source));
-            if of_source > video.ages.stated.years() {
-                outdated.cuts.extend(of_source.map(|age| (video.id, age)));
+            let own = if is_kept { of_source.max(inherited) } else { of_source };
+            if own > video.ages.stated.years() {
+                outdated.own.extend(own.map(|age| (video.id, age)));
             }
         }
         outdated
+    }
+
+    /// Lists the videos that may have their age from this one.
+    #[must_use]
+    pub fn heirs_of_age(&self, id: VideoId) -> Vec<VideoId> {
+        self.affected_by(&[id], AgeCause::Changed(&[id])).iter().map(|video| video.id).collect()
     }
 
     /// Lists these videos, the others of their films and series, and the equal files and cuts of all those.
