@@ -132,9 +132,10 @@ impl View<'_> {
             && videos::named::<ByFileName>(self.tables, name, 1)?.is_empty())
     }
 
+    /// A phone keeps its names, since a two-way app deletes its own file when the server stops listing it.
     fn is_name_of_purged(&self, record: &SentRecord) -> Read<bool> {
         match record.name.file {
-            Some(file) if !file.is_empty() && !record.name.is_erased() => self.is_gone(file.video),
+            Some(file) if !file.is_empty() && !record.sender.is_phone() => self.is_gone(file.video),
             _ => Ok(false),
         }
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use vs_core::limit::PAGE_ITEMS_MAX;
-use vs_library::{folder::FolderPath, naming::VideoFacts};
+use vs_library::naming::VideoFacts;
 
 use super::context::{ApplyContext, ApplyError, check_count};
 use crate::meta::{
@@ -17,7 +17,7 @@ use crate::meta::{
         events::Events,
         jobs::Jobs,
         journal::{About, Journal},
-        sent::{Senders, SentName, SentNames, SentRecord},
+        sent::{Senders, SentNames, SentRecord},
         tokens::Tokens,
         uploads::Uploads,
     },
@@ -90,22 +90,11 @@ impl ApplyContext<'_, '_> {
         }
     }
 
-    /// A phone's list keeps the file under its hash, so that a resend still lands in the trash.
     fn erase_sent_name(
         &mut self,
         SentRecord { sender, name }: SentRecord,
     ) -> Result<(), ApplyError> {
-        let is_wanted_again = self
-            .view()
-            .is_wanted_again(&SentRecord { sender: sender.clone(), name: name.clone() })?;
         self.forget_sent(&sender, &name.path)?;
-        if let Some(file) = name.file
-            && sender.is_phone()
-            && !is_wanted_again
-        {
-            let path = FolderPath::of_tag(&file.sha256.to_string());
-            self.put_sent(&sender, SentName { path, file: Some(file) })?;
-        }
 
         self.change_row::<Senders>(&sender.key(), |totals| {
             totals.last_notice.take_if(|notice| notice.path == name.path.as_str());

@@ -106,7 +106,7 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
-    pub(super) fn put_sent(&mut self, sender: &Sender, name: SentName) -> Result<(), ApplyError> {
+    fn put_sent(&mut self, sender: &Sender, name: SentName) -> Result<(), ApplyError> {
         check_text(Subject::FileName, name.path.as_str(), SENT_PATH_CHARS_MAX)?;
         let mut totals = self.view().sender_totals(sender)?;
 

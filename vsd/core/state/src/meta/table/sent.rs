@@ -93,14 +93,6 @@ pub struct SentName {
     pub file: Option<SentFile>,
 }
 
-impl SentName {
-    /// Whether the file's hash stands in for its name, because its video was purged.
-    #[must_use]
-    pub fn is_erased(&self) -> bool {
-        self.file.is_some_and(|file| self.path.as_str() == file.sha256.to_string())
-    }
-}
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SentFile {
     pub sha256: Hash,
