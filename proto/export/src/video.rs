@@ -58,8 +58,8 @@ pub struct ExportedVideo {
     /// The viewers of the video itself.
     #[serde(deserialize_with = "Option::deserialize")]
     pub own_viewers: Option<Vec<String>>,
-    /// Whether `vsd extract` has found no accounts in its library. If it is private, then only as a precaution, and a
-    /// library without accounts takes it.
+    /// Whether its library had no accounts. If it is private, then that has never hidden it, and a library without accounts
+    /// takes it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub had_no_accounts: bool,
     pub facts: ExportedFacts,

@@ -30,6 +30,7 @@ use crate::{
     export::describe::{WrittenVideo, finish},
     format::{
         contents::{Backup, Record, SalvagedTrack, TrackFile},
+        last_run::AccessOutcome,
         tables::Tables,
     },
     joined::join_tracks_of,
@@ -143,8 +144,15 @@ impl Extractor<'_> {
                 Some(original) => original.sha256.clone(),
                 None => content_of(&main_path).await?.sha256.to_string(),
             };
-            WrittenVideo { path: main_path, sha256, beside, ..WrittenVideo::default() }
-                .add_to(export, record)?;
+            let had_no_accounts = self.backup.access_outcome() == Some(AccessOutcome::NotNeeded);
+            WrittenVideo {
+                path: main_path,
+                sha256,
+                beside,
+                had_no_accounts,
+                ..WrittenVideo::default()
+            }
+            .add_to(export, record)?;
         }
 
         failure.map_or_else(|| check_whole(record), Err)?;

@@ -30,6 +30,7 @@ pub(crate) struct WrittenVideo {
     pub(crate) chapters: Vec<Chapter>,
     pub(crate) marks: Vec<Mark>,
     pub(crate) is_watched: bool,
+    pub(crate) had_no_accounts: bool,
 }
 
 impl WrittenVideo {
@@ -80,7 +81,7 @@ fn exported_video(record: &Record, written: &WrittenVideo) -> ExportedVideo {
             .own
             .viewers_to_wire()
             .map_or_else(|| record.viewers.clone(), |own| own.viewers.map(|viewers| viewers.names)),
-        had_no_accounts: false,
+        had_no_accounts: written.had_no_accounts,
         chapters: written.chapters.clone(),
         marks: facts.marks.clone().unwrap_or_else(|| written.marks.clone()),
         facts: ExportedFacts {

@@ -70,6 +70,7 @@ struct Exporter<'a> {
     written_bytes: u64,
     /// What the export has of each video that is complete and up to date.
     cached: BTreeMap<VideoId, CachedVideo>,
+    has_accounts: bool,
 }
 
 /// Writes every video that is not in the trash. Only a full disk or a lost library ends the run early.
@@ -88,8 +89,9 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
     };
     let tables = read_tables(is_admin, context).await?;
 
-    let account =
-        if is_admin { None } else { identity(context).await?.token.map(|token| token.account) };
+    let token = identity(context).await?.token;
+    let has_accounts = token.is_some();
+    let account = if is_admin { None } else { token.map(|token| token.account) };
     let origin = ExportOrigin {
         cluster: context.stale_status().await?.cluster_id,
         account,
@@ -102,6 +104,7 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
         root,
         context,
         folder,
+        has_accounts,
         taken: TakenPaths::default(),
         position: String::new(),
         written_bytes: 0,
@@ -295,6 +298,7 @@ impl Exporter<'_> {
             chapters,
             marks: Vec::from_iter(detail.marks.iter().map(Mark::from)),
             is_watched: manifest.video.watched,
+            had_no_accounts: !self.has_accounts,
         };
         let added = written.add_to(&mut self.folder, &record)?;
         failure.map_or(Ok(added), Err)

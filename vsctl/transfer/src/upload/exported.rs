@@ -54,11 +54,10 @@ impl ExportedUpload {
         }
 
         let token = identity(context).await?.token;
-        if token.is_none() && video.had_no_accounts && !given.options.private {
-            video.viewers = None;
-            video.own_viewers = None;
-        }
-        if token.is_none() && video.viewers.is_some() {
+        // A mark that has never hidden anything is stored, and holds once there are accounts.
+        let was_hidden =
+            video.viewers.is_some() && !video.had_no_accounts && !given.options.private;
+        if token.is_none() && was_hidden {
             return Err(Failure::new(
                 ErrorCode::Conflict,
                 "this video is private, and the library has no accounts",
