@@ -44,7 +44,8 @@ impl ErasureDelay {
         let delay = lock(&self.0);
         let Delay { since_ms, why } = delay.as_ref()?;
 
-        let remedy = "remove that obstacle; the node then tries again within ten minutes";
+        let remedy =
+            "if a disk is full or a node is down, fix that; the node tries again every ten minutes";
         let check =
             Check::new("erasure", format!("the words of purged videos are not erased yet: {why}"));
         Some(

@@ -16,7 +16,7 @@ use vsd_core_catalog::search::{
 use vsd_core_state::meta::table::journal::StreamPosition;
 
 /// Raise this when documents, words or an engine's schema change. Indexes are then built again.
-pub(crate) const INDEX_FORMAT: u32 = 2;
+pub(crate) const INDEX_FORMAT: u32 = 3;
 const COMPRESSION_LEVEL: u8 = 3;
 
 /// What an index was made of. One of another origin is built again.

@@ -63,6 +63,7 @@ impl SearchService {
             _ => Err(Failure::new(ErrorCode::Busy, "the search index is not up to date")),
         }
     }
+
     pub fn new(
         config: &Config,
         meta: &Meta,

@@ -321,7 +321,7 @@ impl NodeHost for DaemonHost {
                     tracing::error!(
                         %asset,
                         video = %video.id,
-                        title = ?video.title,
+
                         "video damaged: {advice}"
                     );
                 }

@@ -202,14 +202,13 @@ async fn confinement_of_file(
         return Ok(Some(Confinement::Uncut));
     }
 
-    if was_purged(&view, &visibility, new, sha256)? {
-        return Ok(Some(Confinement::Purged));
-    }
-
     let mut equals = Vec::from_iter(catalog.videos_of_file(sha256).map(|video| video.placed()));
     equals.retain(|video| visibility.sees_placed(*video));
     if equals.iter().any(|video| video.is_trashed) {
         return Ok(Some(Confinement::Trashed));
+    }
+    if was_purged(&view, &visibility, new, sha256)? {
+        return Ok(Some(Confinement::Purged));
     }
 
     // Whoever uploads their own private video a second time means to.

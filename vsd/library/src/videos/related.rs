@@ -225,6 +225,9 @@ impl Library {
         if changes.is_empty() {
             return Ok(Response::Done);
         }
+        let trashed = changes.iter().filter(|(_, change)| matches!(change, VideoChange::Trash));
+        self.note_removals(&call.caller, &Vec::from_iter(trashed.map(|(id, _)| *id))).await?;
+
         Ok(self.meta.propose_for(call, LibraryCommand::VideosChange { changes }.into()).await?)
     }
 }

@@ -21,6 +21,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::{AssetId, Ballot, UploadId},
+    limit::SIDECARS_MAX,
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
 };
 use vsd_core_cluster::{
@@ -568,8 +569,14 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             };
         };
 
-        let Rescue { sidecars, lost, obstacle } =
-            rescue_tracks(node, &old, &self.sha256, sent).await;
+        // What another account sends is for its own video, whatever tracks the others have.
+        let videos = node.local_state().view().videos_of(old.id, u32::MAX)?;
+        let is_own = self.record.repair.target.is_some()
+            || videos.iter().any(|video| video.access.owner == self.record.access.owner);
+        let (merged, separate) = if is_own { (sent, Vec::new()) } else { (Vec::new(), sent) };
+        let Rescue { mut sidecars, lost, obstacle } =
+            rescue_tracks(node, &old, &self.sha256, merged).await;
+        sidecars.extend(separate.into_iter().take(SIDECARS_MAX.saturating_sub(sidecars.len())));
 
         // Any other upload becomes a second video then, and the old one stays.
         if let Some(obstacle) = obstacle

@@ -66,6 +66,16 @@ const hasWebRtcPicture = () => video.srcObject instanceof MediaStream && video.s
 
 const isBehind = () => !video.srcObject && video.duration - video.currentTime > EDGE_SECONDS;
 
+/** Stops playing, and drops all that is buffered. */
+function unload() {
+  stream = undefined;
+  current.abort();
+  stopHls();
+  video.srcObject = null;
+  video.removeAttribute('src');
+  video.load();
+}
+
 /** @param {number} [start] In seconds. Without it, playing begins at the live edge. */
 function begin(start) {
   current.abort();
@@ -196,6 +206,7 @@ need('#unmute', HTMLElement).addEventListener('click', () => {
 Object.assign(follower, { isAtLiveEdge: true, seek: begin, onStream: follow });
 follower.onError = (/** @type {unknown} */ error) => {
   const isFinal = error instanceof Refusal && error.isFinal;
+  if (isFinal) unload();
   showTrouble(isFinal ? `Playback stopped: ${reasonOf(error)}.` : 'Reconnecting…');
 };
 follower.follow(POLL_MS);
