@@ -299,6 +299,7 @@ impl Client {
                     file_name: shared.file_name.clone(),
                     size: shared.bytes,
                     sha256: shared.sha256.clone(),
+                    restore_trashed: true,
                     ..v1::BeginRequest::default()
                 };
                 let answer =

@@ -9,6 +9,8 @@ pub enum Timing {
     Standard,
     /// Short waits with the elections and heartbeats of a real node, for tests of elections.
     StandardElections,
+    /// Short waits, and the words of a purged video are erased after a second.
+    Erasing,
     /// For all other tests.
     Short,
 }
@@ -21,13 +23,16 @@ impl Timing {
             Self::StandardElections | Self::Short => {
                 command.env("VS_TEST_TIMING", "short");
             }
+            Self::Erasing => {
+                command.env("VS_TEST_TIMING", "erasing");
+            }
         }
     }
 
     pub(super) fn has_standard_elections(self) -> bool {
         match self {
             Self::Standard | Self::StandardElections => true,
-            Self::Short => false,
+            Self::Short | Self::Erasing => false,
         }
     }
 }

@@ -322,14 +322,14 @@ fn a_clip_is_known_by_its_bytes() {
     assert_eq!(ask("DELETE", &[]).status, 403);
     assert_eq!(tree(tools), ["Trip 2"]);
 
-    // A client that moves its files would delete the last copy after a success.
+    // A client that moves its files deletes its copy after a success, so a removed file is stored again, but as a private one.
     let second = video_bytes(tools, "second");
     let id = text(&tools.show("@last")["id"]).to_owned();
     for line in [format!("rm {id}"), format!("purge {id} --yes")] {
         must(tools, &line);
-        assert_eq!(ask("PUT", &second).status, 409, "after {line}");
-        let listed = String::from_utf8_lossy(&ask("PROPFIND", &[]).body).into_owned();
-        assert!(!listed.contains(&sha256_of(&second)), "after {line}");
+        assert_eq!(ask("PUT", &second).status / 100, 2, "after {line}");
+        assert_eq!(sha256_of(&ask("GET", &[]).body), sha256_of(&second), "after {line}");
+        assert_eq!(tools.show("@last")["private"], true, "after {line}");
     }
 }
 

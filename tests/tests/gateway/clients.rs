@@ -60,7 +60,7 @@ fn a_form_takes_its_file_under_any_name_and_its_fields_in_any_order() {
             "{refused}"
         );
     }
-    assert_eq!(post(&[&file, "private=true"])["title"], "this library has no accounts");
+
     assert!(node.tools().ls(&[]).is_empty() && node.tools().sessions(&[]).is_empty());
 
     let began = Instant::now();

@@ -185,7 +185,7 @@ fn a_corrected_file_takes_the_place_of_the_old_one_unless_it_does_not_play() {
         write(tools, "Show S01E02.mp4", std::fs::read(Clip::Tiny.path()).expect("it is readable"));
     let output =
         tools.vsctl(&["video", "replace", "Lesson", "videos/Show S01E02.mp4", "-o", "json"]).ok();
-    let former = output.says(&["kept 1 subtitle track"]).json()["former_id"].clone();
+    let former = output.says(&["vsctl track unhide"]).json()["former_id"].clone();
     assert_eq!([stored(&id), stored(text(&former))], [sha256(&corrected), sha256(&lesson)]);
     assert_eq!(titles(tools, &[]), ["Lesson"]);
     assert_eq!(

@@ -41,9 +41,11 @@ const COMMANDS: &[&str] = &[
     "user set ana --unrated-in Shelf",
     "clip Film --to 2s --title Cut",
     "video edit Cut --year none",
-    "share Film --download --label grandma",
+    "share Film --download --with-location --label grandma",
     "share --folder Shelf --download",
     "share --playlist Trips --download",
+    // The link to the playlist now withholds this video.
+    "video viewers Pilot ana",
     "share --channel Club --embed --site school.example",
 ];
 

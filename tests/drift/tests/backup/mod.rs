@@ -86,6 +86,7 @@ const NOT_SAVED: &[&[&str]] = &[
         "Cleanup",
         "Clients",
         "Encodings",
+        "Erasure",
         "Jobs",
         "MisplacedRows",
         "OpenStreams",
@@ -117,6 +118,7 @@ const NOT_SAVED: &[&[&str]] = &[
     ],
     &[
         "Tokens.hides_private",
+        "Tokens.is_plain",
         "Tokens.made_by",
         "Tokens.refreshes",
         "Tokens.revoked_ms",

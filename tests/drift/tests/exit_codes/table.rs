@@ -194,7 +194,8 @@ pub(super) const ONE_STEP: &str = "
     share, share resume, share revoke,
     sink add, sink pause, sink replay, sink resume, sink rm, sink set, sink test,
     tag, tier add, tier check, tier claim, tier give-up, tier rm, tier set, tier snapshot,
-    token create, token revoke, track rm, user add, user invite, user passwd, user rm, user set,
+    token create, token revoke, track rm, track unhide,
+    user add, user invite, user passwd, user rm, user set,
     video edit, video mark, video owner, video skip, video viewers";
 
 /// These run other programs: a player, a browser, yt-dlp, or nodes of their own. `make import` kills

@@ -86,6 +86,7 @@ impl World {
     }
 
     pub(super) fn step(&mut self, number: usize) {
+        let before = self.model.clone();
         match self.below(12) {
             0 | 1 => self.set_members(),
             2 | 3 => self.set_limit(),
@@ -95,6 +96,7 @@ impl World {
             9 | 10 => self.move_video(),
             _ => self.rename_folder(format!("New{number}")),
         }
+        self.model.stop_links(&before);
     }
 
     pub(super) fn get(&self, person: usize, path: &str) -> Answer {
@@ -207,7 +209,7 @@ impl World {
         let link = self.change(maker, "POST", "/shares", &body).json();
         let url = text(&link["url"]);
         let path = url[url.find("/s/").expect("it is a link")..].to_owned();
-        self.model.links.push(Link { path, maker, shared });
+        self.model.links.push(Link { path, maker, shared, is_stopped: false });
     }
 
     fn move_video(&mut self) {
@@ -236,8 +238,10 @@ impl World {
         mut body: Value,
         change: impl FnOnce(&mut Model),
     ) {
-        let before = self.model.access();
+        let earlier = self.model.clone();
+        let before = earlier.access();
         change(&mut self.model);
+        self.model.stop_links(&earlier);
 
         if self.try_change(person, "POST", path, &body).is_some() {
             let after = self.model.access();

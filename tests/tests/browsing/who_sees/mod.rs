@@ -3,6 +3,7 @@
 //!
 //! A new surface joins in `surfaces.rs`.
 
+mod gains;
 mod history;
 mod lasting;
 mod model;
@@ -36,6 +37,11 @@ fn no_routine_upload_widens_a_narrowed_audience_silently() {
 }
 
 #[test]
+fn nobody_gains_access_except_by_an_act_that_says_so() {
+    gains::check_history(0);
+}
+
+#[test]
 fn no_upload_reopens_what_the_other_parent_has_removed() {
     parents::check_later_uploads(0);
 }
@@ -64,6 +70,7 @@ fn the_same_holds_in_many_histories() {
 
     (first..end).for_each(check_history);
     (first..end).for_each(lasting::check_history);
+    (first..end).for_each(gains::check_history);
     (first..end).for_each(parents::check_later_uploads);
     (first..end).for_each(parents::check_earlier_copies);
     (first..end).for_each(parents::check_misleading_names);

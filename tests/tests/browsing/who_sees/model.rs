@@ -50,6 +50,8 @@ pub(super) struct Link {
     pub(super) path: String,
     pub(super) maker: usize,
     pub(super) shared: Shared,
+    /// Whether what it shares was restricted after it was made.
+    pub(super) is_stopped: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -106,7 +108,32 @@ impl Model {
                     && rules.all(|rule| rule.covers(folder, &maker.name))
             }
         };
-        is_shared && self.may_change(maker, video)
+        is_shared && !link.is_stopped && self.may_change(maker, video)
+    }
+
+    /// The sets of viewers that somebody has to be in all of, to see what a link shares.
+    fn barriers(&self, link: &Link) -> Vec<&Names> {
+        let (folder, owner, own) = match &link.shared {
+            Shared::Folder(folder) => (folder, &self.people[link.maker].name, None),
+            Shared::Video(id) => {
+                let video = self.videos.iter().find(|video| video.id == *id).expect("it exists");
+                (&video.folder, &video.owner, video.viewers.as_ref())
+            }
+        };
+        let rules = self.rules.iter().filter(|rule| rule.covers(folder, owner));
+        rules.map(|rule| &rule.viewers).chain(own).collect()
+    }
+
+    /// Stops each link whose video or folder has a barrier that none of those in `before` implies.
+    pub(super) fn stop_links(&mut self, before: &Self) {
+        for (at, earlier) in before.links.iter().enumerate() {
+            let old = before.barriers(earlier);
+            let is_restricted = self
+                .barriers(&self.links[at])
+                .iter()
+                .any(|new| !old.iter().any(|it| it.is_subset(new)));
+            self.links[at].is_stopped |= is_restricted;
+        }
     }
 
     /// An admin gives a folder a path that is new.

@@ -443,6 +443,10 @@ fn commands_of_all_releases_still_decode() {
     );
     assert_written_as(&upgrade::entries(), include_bytes!("../golden/commands-v26.bin"));
     assert_written_as(&backups::entries(), include_bytes!("../golden/commands-v26-backups.bin"));
+    assert_written_as(
+        &super::closing::entries(),
+        include_bytes!("../golden/commands-v26-closing.bin"),
+    );
 }
 
 #[test]

@@ -6,6 +6,7 @@ mod apps;
 mod backups;
 mod channels;
 mod cleared_facts;
+mod closing;
 mod cluster_size;
 mod content;
 mod daily_views;
