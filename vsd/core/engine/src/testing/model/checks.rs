@@ -197,11 +197,12 @@ impl Model {
         let mut known: BTreeMap<u64, (ChunkKey, StoredKind, Vec<u8>)> = BTreeMap::new();
         for (file, bytes) in self.disk.files() {
             for DiskRecord { header, payload, offset } in records(&bytes) {
-                let punched = payload.iter().all(|byte| *byte == 0);
                 let intact = Crc::of(&payload) == header.payload_crc;
                 let (key, kind, bytes) = known
                     .entry(header.sequence)
                     .or_insert_with(|| (header.key, header.kind, payload.clone()));
+                // Either copy may have been zeroed, which for a chunk of one byte can look like its content.
+                let punched = [&*bytes, &payload].iter().any(|it| it.iter().all(|byte| *byte == 0));
                 let same = *key == header.key
                     && *kind == header.kind
                     && (!intact || punched || !self.sound(bytes, key) || *bytes == payload);
