@@ -84,6 +84,8 @@ row! {
         playlist_id: Option<String> = non_empty(&token.playlist),
         /// Whether the downloads of a link keep the place of recording.
         with_location: bool = token.with_location,
+        /// How many videos a link leaves out, because they were restricted after it was made.
+        withheld_videos: u32 = token.withheld_videos,
     }
 }
 
@@ -106,6 +108,8 @@ pub(crate) static TOKENS: Schema = Schema {
         Column::text("playlist_id", "PLAYLIST").wide(),
         Column::custom("frame_sites", "SITES", |token, _| comma_separated(token, "frame_sites"))
             .wide(),
+        Column::text("with_location", "LOCATION").wide(),
+        Column::text("withheld_videos", "WITHHELD").wide(),
         Column::time("created_at", "CREATED").wide(),
     ],
 };

@@ -15,10 +15,10 @@ use vsd_core_state::meta::{
 
 use crate::{
     change::change,
-    device_login::approve::approver_of,
     passwords::{SESSION_LIFETIME, add_session},
     phones::new_password,
     service::AccessService,
+    tokens::approver_of,
 };
 
 /// The rest of what a device calls itself is cut off.

@@ -15,10 +15,10 @@ use vsd_core_state::meta::{
 };
 use vsd_meta::Meta;
 
-use crate::{device_login::seats::SEAT_LIFETIME, passwords::hash_of_new_password};
+use crate::passwords::hash_of_new_password;
 
 /// How long a login by an invitation lasts. It is long, since its owner has no password to log in with again.
-pub const INVITED_LIFETIME: Duration = SEAT_LIFETIME;
+pub const INVITED_LIFETIME: Duration = Duration::from_secs(365 * 86_400);
 
 /// An invitation that was open a moment ago.
 #[derive(Debug)]

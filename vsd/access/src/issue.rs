@@ -8,7 +8,12 @@ use vs_wire::{
     TokenKind,
     v1::{self, create_token_request::Grant},
 };
-use vsd_base::{boxed, call::Call, rpc::find_account, web_address::LinkBase};
+use vsd_base::{
+    boxed,
+    call::Call,
+    rpc::find_account,
+    web_address::{Caveat, LinkBase},
+};
 use vsd_core_state::meta::table::{AccountRole, TlsStage};
 
 use crate::{
@@ -71,7 +76,11 @@ impl AccessService {
         if info.kind() == TokenKind::Invitation {
             let LinkBase { url, caveat } = self.invitation_base(call, &info.account)?;
             info.web_url = url;
-            info.web_warning = caveat.map(|caveat| caveat.to_string()).unwrap_or_default();
+            info.web_warning = match caveat {
+                // The plain port is no remedy for a link that leads to a password.
+                Some(caveat @ Caveat::UnknownCertificate) => caveat.what().to_owned(),
+                other => other.map(|caveat| caveat.to_string()).unwrap_or_default(),
+            };
         }
         Ok(info)
     }

@@ -14,7 +14,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     sync::lock,
 };
-use vsd_base::config::Config;
+use vsd_base::{config::Config, files::write_secret};
 
 /// The name of the check that reports refusals.
 pub const LOCAL_USERS_CHECK: &str = "local-users";
@@ -22,6 +22,7 @@ pub const LOCAL_USERS_CHECK: &str = "local-users";
 const CREATOR_FILE: &str = "creator";
 /// The group of the service, and the groups whose members could become root anyway.
 const ADMITTED_GROUPS: [&str; 3] = ["vsd", "sudo", "wheel"];
+const OVERFLOW_UID: u32 = 65_534;
 /// How long a refusal is reported, and for how many users.
 const REPORTED_FOR: Duration = Duration::from_secs(86_400);
 const REPORTED_MAX: usize = 100;
@@ -30,7 +31,7 @@ const REPORTED_MAX: usize = 100;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Stranger {
     User(u32),
-    /// The kernel knows no owner of the connection.
+    /// The kernel knows no owner of the connection, or that owner is outside the daemon's container.
     Unknown,
 }
 
@@ -88,7 +89,9 @@ impl LocalUsers {
     /// Returns who the owner of a connection is, unless they are admitted. This blocks, since groups are read anew each
     /// time, so that a new member needs no restart.
     pub fn stranger(&self, owner: Option<Uid>) -> Option<Stranger> {
-        let Some(uid) = owner else { return Some(Stranger::Unknown) };
+        let Some(uid) = owner.filter(|uid| !stands_for_outsiders(*uid)) else {
+            return Some(Stranger::Unknown);
+        };
         let stranger = Stranger::User(uid.as_raw());
         if !self.owners.contains(&uid)
             && !stranger.account().is_some_and(|user| is_in_admitted_group(&user))
@@ -135,7 +138,16 @@ impl LocalUsers {
 
 /// Notes who creates a library for another user through `sudo`, since its files will not tell.
 pub fn note_creator(data_dir: &Path) -> io::Result<()> {
-    sudo_user().map_or(Ok(()), |uid| fs::write(data_dir.join(CREATOR_FILE), format!("{uid}\n")))
+    sudo_user().map_or(Ok(()), |uid| write_secret(data_dir, CREATOR_FILE, &format!("{uid}\n")))
+}
+
+/// Whether the daemon runs in a user namespace, where the kernel reports this number for every user outside it.
+fn stands_for_outsiders(uid: Uid) -> bool {
+    let is_in_namespace = || {
+        fs::read_to_string("/proc/self/uid_map")
+            .is_ok_and(|map| !map.contains(&u32::MAX.to_string()))
+    };
+    uid.as_raw() == OVERFLOW_UID && is_in_namespace()
 }
 
 fn sudo_user() -> Option<Uid> {

@@ -144,8 +144,8 @@ impl Search<'_> {
             format!("a link created by {maker}")
         };
 
-        let withholds_others = link.withheld.len() > videos.len();
-        let kept = if withholds_others { videos } else { Vec::new() };
+        // The link may come to withhold others before somebody keeps these.
+        let kept = if link.withheld.is_empty() { Vec::new() } else { videos };
         Ok(Some(v1::StoppedLink {
             id: link.hash.short(),
             what: format!("{name} no longer plays {lost}"),

@@ -39,6 +39,18 @@ use vsd_meta::Meta;
 
 use crate::{change::change, service::AccessService};
 
+/// A session has all scopes and outlives the token that confirms it, so only those may confirm who
+/// may also make tokens.
+pub(crate) fn approver_of(caller: &Caller) -> Result<&AccountRecord, Failure> {
+    let holder = caller.holder().ok_or(Rejection::from(Reason::NotSecured))?;
+    check_not_from_provider(caller, "log in a device")?;
+    if !manages_tokens(caller) {
+        return Err(Failure::new(ErrorCode::Denied, "this token cannot log in a device")
+            .hint("use your password: `vsctl login --user NAME`"));
+    }
+    Ok(&holder.account)
+}
+
 /// Parses the hash of a secret, as a client has sent it.
 pub(crate) fn secret_hash(sent: &[u8]) -> Result<Hash, Failure> {
     vs_wire::hash_from_wire(sent)
@@ -53,7 +65,10 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
         Grant::Api { scopes } => ("api", names(scopes)),
         Grant::Session => (
             "session",
-            account.as_ref().map(|account| names(&account.role.scopes())).unwrap_or_default(),
+            account
+                .as_ref()
+                .map(|account| names(&token.role_of(account).scopes()))
+                .unwrap_or_default(),
         ),
         Grant::App => ("app", vec!["watch".to_owned()]),
         Grant::AppPassword => ("app_password", vec!["watch".to_owned()]),
@@ -522,6 +537,16 @@ impl AccessService {
         let token = &find_token(&state.view(), &call.caller, &request.id)?;
         let mut info =
             to_wire(&state.view(), &TokenRecord { revoked_ms: Some(wall_ms()), ..token.clone() })?;
+
+        let is_of_tls =
+            matches!(token.grant, Grant::Session | Grant::Api { .. }) && !token.is_plain;
+        if is_of_tls && call.caller.is_plain() && token_in_use(&call.caller) != Some(token.hash) {
+            return Err(Failure::new(
+                ErrorCode::Denied,
+                "a login without TLS cannot end one that has more rights",
+            )
+            .hint("log in at the library's https address"));
+        }
 
         let hash = token.hash;
         // The apps that have logged in with an app password always end with it.

@@ -6,7 +6,6 @@
 use std::{
     fs,
     path::{Path, PathBuf},
-    sync::Mutex,
     time::Duration,
 };
 
@@ -15,46 +14,17 @@ use vs_core::{
     error::{ErrorCode, Failure},
     limit::PAGE_ITEMS_MAX,
     sync::lock,
-    unit::{DAY_MS, millis},
+    unit::millis,
 };
-use vsd_base::{boxed, system::wall_ms};
+use vsd_base::{boxed, files::write_secret, system::wall_ms};
 use vsd_core_state::meta::{LibraryCommand, table::erasure::Purges};
 use vsd_meta::Meta;
 
-use crate::{doctor::check::Check, node::Node};
+use crate::node::{ErasureDelay, Node};
 
 /// The file in the data directory that names the last round which this node has finished.
 const MARKER: &str = "erased";
 const POLL_INTERVAL_MAX: Duration = Duration::from_mins(10);
-
-/// Why the words of purged videos are still on this node, if an attempt has failed.
-#[derive(Debug, Default)]
-pub struct ErasureDelay(Mutex<Option<Delay>>);
-
-#[derive(Debug)]
-struct Delay {
-    /// The wall time of the oldest purge that waits.
-    since_ms: u64,
-    why: Failure,
-}
-
-impl ErasureDelay {
-    /// Returns nothing while there is no delay.
-    pub(crate) fn check(&self) -> Option<Check> {
-        let delay = lock(&self.0);
-        let Delay { since_ms, why } = delay.as_ref()?;
-
-        let remedy =
-            "if a disk is full or a node is down, fix that; the node tries again every ten minutes";
-        let check =
-            Check::new("erasure", format!("the words of purged videos are not erased yet: {why}"));
-        Some(
-            check
-                .warn_if(true, remedy)
-                .fail_if(wall_ms().saturating_sub(*since_ms) > DAY_MS, remedy),
-        )
-    }
-}
 
 /// Runs for ever.
 #[boxed]
@@ -68,15 +38,15 @@ pub async fn keep_erasing(node: Node, data_dir: PathBuf) {
         if let Some(waiting) = record.waiting
             && let Err(why) = clear_tables(&node.meta, waiting).await
         {
-            delay = Some(Delay { since_ms: waiting.first_ms, why });
+            delay = Some(ErasureDelay { since_ms: waiting.first_ms, why });
         }
         if let Some(cleared) = record.cleared
             && let Err(why) = rewrite_files(&node, &data_dir, cleared).await
         {
-            delay = Some(Delay { since_ms: cleared.first_ms, why });
+            delay = Some(ErasureDelay { since_ms: cleared.first_ms, why });
         }
 
-        let mut reported = lock(&node.erasure.0);
+        let mut reported = lock(&node.erasure_delay);
         if let Some(delay) = &mut delay {
             tracing::warn!(why = %delay.why, "cannot erase the words of purged videos yet; will retry");
             delay.since_ms = reported.as_ref().map_or(delay.since_ms, |earlier| earlier.since_ms);
@@ -126,7 +96,7 @@ async fn rewrite_files(node: &Node, data_dir: &Path, cleared: Purges) -> Result<
     of_journal.and(of_metadata).and(of_index)?;
 
     // If a crash loses this, the round is only repeated.
-    fs::write(&marker, round).map_err(|error| {
+    write_secret(data_dir, MARKER, &round).map_err(|error| {
         Failure::new(ErrorCode::DataDir, format!("cannot write {}", marker.display()))
             .because(error)
     })

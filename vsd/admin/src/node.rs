@@ -1,8 +1,9 @@
 //! [`Node`]: the parts of a running node that requests are answered from.
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use tokio::sync::watch;
+use vs_core::error::Failure;
 use vs_core::id::NodeId;
 use vsd_access::local_users::LocalUsers;
 use vsd_cluster::tier::service::TierService;
@@ -16,7 +17,6 @@ use vsd_meta::Meta;
 use vsd_search::service::SearchService;
 use vsd_store::storage::store::ChunkStore;
 
-use crate::erasure::ErasureDelay;
 use crate::{backup::nightly::BackupScheduler, service::AdminService};
 
 /// What gRPC, the HTTP API and the pages answer from. It is cheap to clone.
@@ -39,7 +39,15 @@ pub struct Node {
     pub search: Arc<SearchService>,
     pub thumbnails: Arc<Thumbnails>,
     pub tiers: TierService,
-    pub erasure: Arc<ErasureDelay>,
+    pub erasure_delay: Arc<Mutex<Option<ErasureDelay>>>,
     pub local_users: Arc<LocalUsers>,
     pub uploader: Uploader,
+}
+
+/// Why the words of purged videos are still on this node after an attempt to erase them.
+#[derive(Debug)]
+pub struct ErasureDelay {
+    /// The wall time of the oldest purge that waits.
+    pub(crate) since_ms: u64,
+    pub(crate) why: Failure,
 }

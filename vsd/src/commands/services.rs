@@ -114,7 +114,7 @@ pub(super) fn start_services(
         reader,
         tiers,
         encoder_host,
-        erasure: Arc::default(),
+        erasure_delay: Arc::default(),
         local_users,
     };
     Ok((node, encoding))

@@ -323,6 +323,7 @@ pub(crate) struct ResumeArgs {
 
 /// Lets links play again that a restriction or a restore has stopped.
 pub(super) async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
+    let has_ids = !args.ids.is_empty();
     TOKENS.check(&app.style)?;
     let videos = find_videos(&args.videos, app).await?.into_iter().map(|video| video.id).collect();
     let request = v1::ResumeLinksRequest { ids: args.ids, videos, dry_run: app.dry_run };
@@ -332,9 +333,10 @@ pub(super) async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> 
         let what = sanitize(format!("link {} {}", link.id, link.label).trim_end());
         app.report_change(&format!("resume {what}"), &format!("resumed {what}"));
     }
-    if links.is_empty() {
-        app.ui.message(
-            "nothing to resume; the link of a restricted or removed video needs its id from `vsctl share ls`",
+    if links.is_empty() && has_ids {
+        app.ui.message("nothing to resume; a link to a folder never shows its private videos");
+    } else if links.is_empty() {
+        app.ui.message( "nothing to resume; the link of a restricted or removed video needs its id from `vsctl share ls`",
         );
     }
     if !app.style.is_plain() {

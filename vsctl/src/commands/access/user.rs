@@ -184,7 +184,10 @@ pub(crate) async fn run(command: UserCommand, app: &App) -> anyhow::Result<Exit>
     let account = match command {
         UserCommand::Ls => return ls(app).await,
         UserCommand::Invite { name, expires } => {
-            let usage = format!("anyone who opens it can set the password for {}", sanitize(&name));
+            let usage = format!(
+                "anyone who opens it can log in as {}, and over TLS set the password",
+                sanitize(&name)
+            );
             let grant = Grant::Invitation(v1::InvitationGrant { account: name });
             return token::create(token::NewToken::new(grant, expires), &usage, app).await;
         }

@@ -54,7 +54,7 @@ pub(crate) struct ViewersArgs {
     move_to: Option<String>,
     #[command(flatten)]
     related: RelatedArgs,
-    /// Revoke its links, remove it from shared playlists, hide its copies
+    /// Also hide its copies, and close every other way to it
     #[arg(long, conflicts_with = "everyone")]
     close_all: bool,
 }

@@ -114,7 +114,7 @@ pub(crate) struct UploadArgs {
     #[arg(long, value_name = "WHAT", value_parser = flags::on_duplicate_parser(), default_value = "skip")]
     #[arg(hide_possible_values = true)]
     on_duplicate: OnDuplicate,
-    /// If in the trash: restore or skip [default: ask, or private]
+    /// If trashed: restore or skip [default: ask/private]
     #[arg(long, value_name = "WHAT", hide_possible_values = true, conflicts_with = "watch")]
     on_trashed: Option<OnTrashed>,
     /// Verify stored duplicates; replace damaged ones

@@ -15,7 +15,7 @@ use vsd_core_state::{
     access::{caller::Caller, routes::Need},
     meta::{
         AccessCommand,
-        table::{AccountRecord, Grant, Reason, Rejection, Role, Scope, TokenRecord},
+        table::{AccountRecord, Grant, Role, Scope, TokenRecord},
     },
 };
 
@@ -29,7 +29,7 @@ use crate::{
     logins::SIGN_ON_LIFETIME,
     passwords::SESSION_LIFETIME,
     service::AccessService,
-    tokens::{check_not_from_provider, manages_tokens, secret_hash},
+    tokens::{approver_of, secret_hash},
 };
 
 const GATEWAY_TIMEOUT: Duration = Duration::from_secs(2);
@@ -147,18 +147,6 @@ impl AccessService {
         let request = v1::FindDevicesRequest { code: code.to_string() };
         Some(call(GATEWAY_TIMEOUT, client.access().find_devices(request)).await.ok()?.items)
     }
-}
-
-/// A session has all scopes and outlives the token that confirms it, so only those may confirm who
-/// may also make tokens.
-pub(crate) fn approver_of(caller: &Caller) -> Result<&AccountRecord, Failure> {
-    let holder = caller.holder().ok_or(Rejection::from(Reason::NotSecured))?;
-    check_not_from_provider(caller, "log in a device")?;
-    if !manages_tokens(caller) {
-        return Err(Failure::new(ErrorCode::Denied, "this token cannot log in a device")
-            .hint("use your password: `vsctl login --user NAME`"));
-    }
-    Ok(&holder.account)
 }
 
 /// The provider of single sign-on has to be asked again each day, so its people cannot make a session

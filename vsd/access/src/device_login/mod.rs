@@ -8,7 +8,7 @@
 //! turns to another gateway is known there from its next poll on. Keeping the codes at the leader
 //! would be simpler, but each election would lose them.
 
-pub(crate) mod approve;
+mod approve;
 pub mod code;
 mod device_name;
 pub mod seats;

@@ -7,8 +7,9 @@ use futures::future::join_all;
 use nix::sys::resource::{Resource, getrlimit};
 use vs_core::{
     id::NodeId,
+    sync::lock,
     text::{counted, shell_quote_path},
-    unit::{duration_in_words, human_bytes},
+    unit::{DAY_MS, duration_in_words, human_bytes},
 };
 use vs_wire::v1;
 use vsd_access::{first_login::ADMIN_TOKEN_FILE, local_users::LOCAL_USERS_CHECK};
@@ -26,7 +27,10 @@ use super::{
     check::{Check, list_or},
     journal_checks, search_checks, secret_files, sign_on_check,
 };
-use crate::{node::Node, status::problems::STORAGE_FAULT_REMEDY};
+use crate::{
+    node::{ErasureDelay, Node},
+    status::problems::STORAGE_FAULT_REMEDY,
+};
 
 /// The name of the check of the chunk directories.
 pub(super) const DIRS: &str = "storage-dirs";
@@ -46,7 +50,7 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 pub(crate) async fn run(config: &Config, node: &Node, call: &Call, fix: bool) -> Vec<Check> {
     let mut checks = Vec::from(storage(config, node));
     checks.extend(journal_checks::run(config, node));
-    checks.extend(node.erasure.check());
+    checks.extend(erasure(node));
     checks.push(scrub(config, node, call, fix).await);
     checks.extend(machine(node));
     checks.extend(media(config).await);
@@ -293,6 +297,18 @@ async fn security(config: &Config, node: &Node, call: &Call, fix: bool) -> [Chec
             format!("once you have logged in: `rm {}`", shell_quote_path(&token)),
         ),
     ]
+}
+
+/// Returns nothing while the erasure of purged videos is not delayed.
+fn erasure(node: &Node) -> Option<Check> {
+    let delay = lock(&node.erasure_delay);
+    let ErasureDelay { since_ms, why } = delay.as_ref()?;
+
+    let remedy =
+        "if a disk is full or a node is down, fix that; the node tries again every ten minutes";
+    let check =
+        Check::new("erasure", format!("the words of purged videos are not erased yet: {why}"));
+    Some(check.warn_if(true, remedy).fail_if(wall_ms().saturating_sub(*since_ms) > DAY_MS, remedy))
 }
 
 /// A warning for each user of this machine whom a library without accounts has refused lately.

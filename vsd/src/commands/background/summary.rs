@@ -45,7 +45,14 @@ pub(super) fn describe(config: &Config, log: Option<String>) -> String {
     let mut rows = vec![("address", address)];
     if node.roles.contains(&Role::Gateway) {
         let has_tls = node.needs_tls() || node.data_dir.join(TLS_FILE).exists();
-        rows.push(("browser", WebAddress::new(config).link_base(&Call::default(), has_tls).url));
+        let address = WebAddress::new(config);
+        let usual = address.link_base(&Call::default(), has_tls).url;
+        let for_passwords = address.confidential_base(&Call::default()).url;
+        if has_tls && for_passwords != usual {
+            rows.extend([("browser", for_passwords), ("no TLS", usual)]);
+        } else {
+            rows.push(("browser", usual));
+        }
     }
     rows.extend(config.jellyfin_port().map(|port| ("apps", port.to_string())));
     rows.push(("data", node.data_dir.display().to_string()));

@@ -51,7 +51,11 @@ impl Audiences {
             video_links: HashMap::new(),
         };
 
-        for link in view.tokens()?.into_iter().filter(|token| token.is_open_link(now_ms)) {
+        for link in view
+            .tokens()?
+            .into_iter()
+            .filter(|token| token.is_open_link(now_ms) && token.suspension.is_none())
+        {
             let Some(maker) = audiences.account(link.account).cloned() else { continue };
             if let Grant::Link { video, .. } = link.grant {
                 audiences.video_links.entry(video).or_default().push(maker.id);

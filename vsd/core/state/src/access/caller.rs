@@ -55,17 +55,6 @@ impl TokenHolder {
         self.token.hash == provider_token_hash(self.account.id)
     }
 
-    /// The role that counts for this token. Whoever could have read a token on the network gets no power over accounts,
-    /// machines, or the private videos of others.
-    #[must_use]
-    pub fn role(&self) -> AccountRole {
-        if self.token.is_plain {
-            self.account.role.min(AccountRole::Editor)
-        } else {
-            self.account.role
-        }
-    }
-
     /// The record of the token in a later state.
     ///
     /// # Errors
@@ -172,7 +161,7 @@ impl Caller {
                     | Grant::AppPassword
                     | Grant::Invitation => false,
                 };
-                is_granted && holder.role() >= scope.lowest_role()
+                is_granted && holder.token.role_of(&holder.account) >= scope.lowest_role()
             }
         }
     }

@@ -139,13 +139,13 @@ const TABLES: [(u8, CheckRecord); 69] = [
     table_check::<Receipts>(),
     table_check::<SentNames>(),
     table_check::<Senders>(),
-    table_check::<Erasure>(),
     table_check::<Lineages>(),
     table_check::<Stamps>(),
     table_check::<Tombstones>(),
     table_check::<TombstoneQueue>(),
     table_check::<ByChange>(),
     table_check::<ByAddition>(),
+    table_check::<Erasure>(),
 ];
 
 /// Reads every record, passes problems to `on_issue` and the stored chunks of live assets to

@@ -115,7 +115,16 @@ pub(crate) async fn code_page(
             let sent_on = seats::admit(&gateway, &call, &headers, secret, &next).await?;
             return Ok((NOT_STORED, AppendHeaders(removal), sent_on).into_response());
         }
-        DeviceState::Waiting(code) => instructions(&gateway.access.link_base(&call).url, code),
+        DeviceState::Waiting(code) => {
+            let usual = gateway.access.link_base(&call).url;
+            let with_tls = gateway.access.web_address.confidential_base(&call).url;
+            html! {
+                (instructions(&usual, code))
+                @if with_tls != usual {
+                    p.muted { "If your phone is logged in at the encrypted address, open " b { (with_tls) "/code" } " instead." }
+                }
+            }
+        }
         DeviceState::Ended => html! {
             p { "The code is no longer valid." }
             form method="post" {
@@ -128,7 +137,8 @@ pub(crate) async fn code_page(
         .pairing {
             h1 { "Log in with a code" }
             (content)
-            p { a href=(with_query("/login", &[("next", &next)])) { "Use a password instead" } }
+            @let way_back = if call.is_confidential { "Use a password instead" } else { "Back" };
+            p { a href=(with_query("/login", &[("next", &next)])) { (way_back) } }
         }
     };
     let page = Frame { is_live, ..Frame::titled("Log in with a code") }.around(&call, content);

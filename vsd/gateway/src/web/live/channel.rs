@@ -276,7 +276,9 @@ fn settings_form(action: &str, channel: &v1::Channel, form: &ChannelForm) -> Mar
             label {
                 "Who can read and post messages"
                 select name="chat" {
-                    @for (mode, label) in chat::MODES { option value=(mode.name()) selected[form.chat.as_deref() == Some(mode.name())] { (label) } }
+                    @for (mode, label) in chat::MODES {
+                        option value=(mode.name()) selected[form.chat.as_deref() == Some(mode.name())] { (label) }
+                    }
                 }
             }
             .row {

@@ -9,7 +9,7 @@
 //! replaced writers and of dropped versions, and misplaced replicas that are in their place by now.
 //! Housekeeping removes those in bounded steps, and then the entry.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
@@ -28,7 +28,6 @@ use super::{
     jobs::is_zero,
     renditions::{RenditionRecord, rendition_of_draft},
     tiers::{ObjectHistory, TierAssignment},
-    track_owners::TrackOwners,
     unplayable::UnplayableCause,
     uploads::{Redundancy, TrackOptions, UploadRecord},
 };
@@ -261,6 +260,11 @@ pub struct AssetRecord {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub track_owners: Option<TrackOwners>,
 }
+
+/// The videos of each added track, by its name. A track without an entry was made from the file, and all videos show it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct TrackOwners(pub(crate) BTreeMap<String, BTreeSet<VideoId>>);
 
 impl AssetRecord {
     /// Returns the duration of the longest video or audio track, or of the source while there is no such track.

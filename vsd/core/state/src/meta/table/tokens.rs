@@ -11,7 +11,7 @@ use vs_core::{
 };
 use vs_library::folder::FolderPath;
 
-use super::accounts::Scope;
+use super::accounts::{AccountRecord, AccountRole, Scope};
 use crate::meta::{
     table_def::{TableDef, load},
     view::{Read, View},
@@ -190,6 +190,13 @@ impl TokenRecord {
             ShownAgain::All => self.withheld.clear(),
             ShownAgain::Only(videos) => self.withheld.retain(|video| !videos.contains(video)),
         }
+    }
+
+    /// The role that counts for this token of an account. Whoever could have read a token on the network gets no power over
+    /// accounts, machines, or the private videos of others.
+    #[must_use]
+    pub fn role_of(&self, account: &AccountRecord) -> AccountRole {
+        if self.is_plain { account.role.min(AccountRole::Editor) } else { account.role }
     }
 
     /// Whether the token has a field that builds before command version 26 would drop.

@@ -3,22 +3,17 @@
 //! Videos of one file share an asset, and so its bytes. Subtitles, pictures and transcripts that people add are tracks of
 //! that asset too, so that they are stored and repaired like the rest. Each video shows only its own.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use serde::{Deserialize, Serialize};
 use vs_core::{
     id::VideoId,
     manifest::{Track, TrackKind, picture_role},
     media::{captions::is_captions, details::TrackFlag},
 };
 
+pub use super::assets::TrackOwners;
 use super::{assets::AssetRecord, videos::VideoRecord};
 use crate::meta::view::{Read, View};
-
-/// The videos of each added track, by its name. A track without an entry was made from the file, and all videos show it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(transparent)]
-pub struct TrackOwners(pub(crate) BTreeMap<String, BTreeSet<VideoId>>);
 
 impl TrackOwners {
     #[must_use]
