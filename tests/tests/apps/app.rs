@@ -44,7 +44,10 @@ impl App {
     #[track_caller]
     pub(crate) fn quick_connect(&self, admin: &Tools, name: &str) -> Self {
         let begun = self.post("/QuickConnect/Initiate", &Value::Null);
-        must(admin, &format!("login approve {} --user {name} --rights all --yes", text(&begun["Code"])));
+        must(
+            admin,
+            &format!("login approve {} --user {name} --rights all --yes", text(&begun["Code"])),
+        );
         self.with_token(text(
             &self.post("/Users/AuthenticateWithQuickConnect", &begun)["AccessToken"],
         ))

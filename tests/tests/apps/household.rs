@@ -46,7 +46,7 @@ impl Household {
         household
             .library
             .admin()
-            .vsctl(&["playlist", "create", "Evening", "Birthday", "Alps (2021)"])
+            .vsctl(&["playlist", "create", "Evening", "Birthday", "Alps (2021)", "--everyone"])
             .ok();
         household
     }

@@ -130,7 +130,7 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
         "first start nodes",
     ]);
     wait_for("the log to name it", || {
-        cluster.others(at).into_iter().find(|at| cluster.node(*at).log().contains("Only Copy"))
+        cluster.others(at).into_iter().find(|at| cluster.node(*at).log().contains("video damaged"))
     });
 
     cluster.node_mut(at).set_first_start(FirstStart::Refuse);

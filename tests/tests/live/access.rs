@@ -53,6 +53,12 @@ fn the_owner_of_a_stream_moderates_the_chat_of_its_guests() {
         |method, body| library.ask(method, &format!("{}/messages", link.path()), &[], body);
     let greeting = r#"{"name": "ana", "text": "Hello"}"#;
     assert_eq!(
+        as_guest("POST", greeting).status,
+        403,
+        "the chat of a private stream is for accounts"
+    );
+    must(&ana, &format!("chat mode {} everyone", stream.id));
+    assert_eq!(
         [as_guest("POST", greeting).status, as_guest("PATCH", r#"{"mode": "off"}"#).status],
         [201, 403]
     );

@@ -19,7 +19,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("vsd/core/cluster/src", &["repair", "tier", "derive", "gc", "journal", "layout", "cluster"]),
     (
         "vsd/core/media/src",
-        &["clip", "encode", "live", "rtmp", "packaging", "upload", "frames", "codec"],
+        &["location", "clip", "encode", "live", "rtmp", "packaging", "upload", "frames", "codec"],
     ),
     ("vsd/core/catalog/src", &["videos", "search"]),
     (
@@ -39,6 +39,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "poll",
             "steps",
             "writer_stall",
+            "socket_owner",
             "concurrency_limit",
             "opaque_debug",
         ],
@@ -70,6 +71,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         &[
             "grpc",
             "operations",
+            "erasure",
             "doctor",
             "node",
             "backup",

@@ -39,7 +39,9 @@ fn a_code_of_one_gateway_is_confirmed_at_another_and_its_session_works_at_both()
         .fails(12, "VS-E1201")
         .says(&["confirmation required", "LG TV at 127."]);
     let approval =
-        vsctl(admin, &format!("login approve {code} --user kids --rights all --yes --json")).ok().json();
+        vsctl(admin, &format!("login approve {code} --user kids --rights all --yes --json"))
+            .ok()
+            .json();
 
     let sent_on = |answer: &Answer| answer.status == 303;
     let session = cookie_of(&wait_for("the session", || {

@@ -54,6 +54,7 @@ fn no_file_keeps_the_words_of_a_purged_video_and_the_others_survive_a_restart() 
     node.kill();
     node.set_timing(Timing::Erasing);
     node.restart();
+    node.tools().configure(&[("drop.delay", "1s")]);
     let purged = upload_with(&node, PURGED);
     let kept = upload_with(&node, KEPT);
     let present = files_with(&node, PURGED);

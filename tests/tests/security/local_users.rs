@@ -56,6 +56,24 @@ fn the_group_of_the_service_and_whoever_has_started_it_are_admitted() {
 }
 
 #[test]
+fn in_a_container_the_users_outside_it_are_unknown() {
+    if !nix::unistd::geteuid().is_root() {
+        return skip("not run as root");
+    }
+    let mut node = Node::start(&[]);
+    if node.tools().shell("unshare --user --map-root-user true").code != 0 {
+        return skip("mounting is not allowed, and neither are user namespaces");
+    }
+    node.kill();
+    node.run_by(&["unshare", "--user", "--map-root-user"]);
+    node.restart();
+
+    let refusal = get_as_nobody(&node, "", "/videos");
+    assert!(refusal.contains("an unknown user") && !refusal.contains("usermod"), "{refusal}");
+    vsctl(node.tools(), "ls").ok();
+}
+
+#[test]
 fn an_insecure_node_serves_every_user() {
     if !nix::unistd::geteuid().is_root() {
         return skip("not run as root");

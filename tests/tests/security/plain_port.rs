@@ -127,6 +127,17 @@ fn a_login_by_a_code_has_at_most_the_rights_of_an_editor() {
     let session =
         cookies.find(|cookie| cookie.starts_with("vs_session=")).expect("it has a session");
     assert_eq!([home.replay(session, "/upload"), home.replay(session, "/people")], [200, 403]);
+
+    let tokens = home.library.admin().items(&["token", "ls"]);
+    let of_tls = tokens
+        .iter()
+        .find(|token| token["user"] == "admin" && token["kind"] == "api")
+        .expect("vsctl has one");
+    let form = format!("id={}", text(&of_tls["id"]));
+    assert_eq!(
+        home.ask("POST", "/devices", &[AT_HOME, FORM, ("cookie", session)], &form).status,
+        403
+    );
 }
 
 #[test]

@@ -154,7 +154,12 @@ fn a_shared_original_outlasts_kills_while_the_tracks_that_it_is_derived_from_are
     );
     assert_ne!(hash_of(&after, "v0"), hash_of(&before, "v0"));
     assert_eq!(after["tracks"][3], before["tracks"][3], "the added subtitles stay");
-    assert_eq!(tools.show("Twin")["tracks"], after["tracks"]);
+    let shared = after["tracks"].as_array().map(|tracks| tracks[..3].to_vec());
+    assert_eq!(
+        tools.show("Twin")["tracks"].as_array(),
+        shared.as_ref(),
+        "only the subtitles are its own"
+    );
 
     assert_whole_without_old_chunks(&mut node, &video);
     twin.assert_downloads(&tools, &[]);

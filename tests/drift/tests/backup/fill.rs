@@ -45,7 +45,7 @@ const COMMANDS: &[&str] = &[
     "share --folder Shelf --download",
     "share --playlist Trips --download",
     // The link to the playlist now withholds this video.
-    "video viewers Pilot ana",
+    "video viewers S01E01 ana",
     "share --channel Club --embed --site school.example",
 ];
 

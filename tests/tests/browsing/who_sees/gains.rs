@@ -208,7 +208,12 @@ impl Home {
     fn access(&self, story: &Story) -> BTreeSet<(Observer, Part)> {
         let admin_token = token_of(self.library.admin());
         let etag = format!("\"{}\"", sha256(&story.file));
-        let has_file = |id: &&str| self.library.ask_with(&admin_token, "HEAD", &format!("/videos/{id}/stream")).header("etag") == Some(&etag);
+        let has_file = |id: &&str| {
+            self.library
+                .ask_with(&admin_token, "HEAD", &format!("/videos/{id}/stream"))
+                .header("etag")
+                == Some(&etag)
+        };
         let listed = self.library.admin().ls(&[]);
 
         let mut access = BTreeSet::new();

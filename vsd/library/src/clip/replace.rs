@@ -209,7 +209,8 @@ impl Clipper {
         let names = Vec::from_iter(hidden.map(|track| track.name.as_str()));
         Ok((!names.is_empty()).then(|| {
             format!(
-                "hid what may describe the removed content ({}); show it again on the Edit page, or with `vsctl track unhide {} {}`",
+                "hid what may describe the removed content ({}); show it again on the Edit page, or with \
+                 `vsctl track unhide {} {}`",
                 names.join(", "),
                 id.short(),
                 names[0]

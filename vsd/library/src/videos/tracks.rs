@@ -176,9 +176,10 @@ impl Library {
         dry_run: bool,
     ) -> Result<(), Failure> {
         let asset = &target.shown;
-        let track = asset
-            .track(name)
-            .ok_or_else(|| Rejection::from(Reason::NoTrack { track: name.to_owned() }))?;
+        let track = asset.track(name).ok_or_else(|| {
+            Failure::from(Rejection::from(Reason::NoTrack { track: name.to_owned() }))
+                .hint(format!("vsctl track ls {}", target.video.short()))
+        })?;
 
         let mut details = track.details.clone();
         if !details.flags.remove(&TrackFlag::Hidden) {

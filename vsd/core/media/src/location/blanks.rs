@@ -1,8 +1,9 @@
-//! The ranges of a file that are overwritten while it is sent.
+//! The ranges of a file that are overwritten while it is sent, and what the searches for them share.
 
 use std::ops::Range;
 
 use bytes::{Bytes, BytesMut};
+use vs_core::error::{ErrorCode, Failure};
 
 /// A range of a file, and the pattern that is repeated over it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -67,4 +68,15 @@ impl Blanks {
 
 fn index_of(distance: u64) -> usize {
     usize::try_from(distance).expect("it is within bytes that are in memory")
+}
+
+/// The error for a file whose location cannot be removed.
+pub(super) fn unremovable(why: &str) -> Failure {
+    Failure::new(ErrorCode::Denied, "this link cannot download the file")
+        .because(format!("the file may tell where it was recorded, and {why}"))
+        .hint("ask for a link that includes the location")
+}
+
+pub(super) fn contains(bytes: &[u8], wanted: &[u8]) -> bool {
+    memchr::memmem::find(bytes, wanted).is_some()
 }

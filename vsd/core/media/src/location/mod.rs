@@ -15,7 +15,7 @@ mod tests;
 use std::ops::Range;
 
 use bytes::Bytes;
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::error::Failure;
 
 pub use self::{blanks::Blanks, subtitles::without_positions};
 
@@ -33,15 +33,4 @@ pub async fn find_location<Read: Future<Output = Result<Bytes, Failure>>>(
         family => tags::find(family, file_bytes, read).await?,
     };
     Ok(Blanks::new(blanks))
-}
-
-/// The error for a file whose location cannot be removed.
-fn unremovable(why: &str) -> Failure {
-    Failure::new(ErrorCode::Denied, "this link cannot download the file")
-        .because(format!("the file may tell where it was recorded, and {why}"))
-        .hint("ask for a link that includes the location")
-}
-
-fn contains(bytes: &[u8], wanted: &[u8]) -> bool {
-    memchr::memmem::find(bytes, wanted).is_some()
 }

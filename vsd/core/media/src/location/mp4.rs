@@ -10,7 +10,10 @@ use vs_core::{
     media::boxes::{self, BoxHeader, words_at},
 };
 
-use super::{blanks::Blank, contains, subtitles::has_position, unremovable};
+use super::{
+    blanks::{Blank, contains, unremovable},
+    subtitles::has_position,
+};
 use crate::clip::source_track::sample_ranges;
 
 /// The most boxes at the top of a file, before its first fragment. An ordinary file has fewer than ten.

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::contains;
+use super::blanks::contains;
 
 /// What such a line has, in the forms of DJI's older and newer models.
 const POSITION_MARKS: [&[u8]; 6] =

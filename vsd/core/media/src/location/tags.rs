@@ -7,7 +7,7 @@ use bytes::Bytes;
 use memchr::memmem;
 use vs_core::error::Failure;
 
-use super::{blanks::Blank, contains, unremovable};
+use super::blanks::{Blank, contains, unremovable};
 
 /// How much is searched at each end of a file. Every container has its tags before or after its frames.
 const SEARCHED_BYTES: u64 = 4 << 20;

@@ -3,7 +3,7 @@ use futures::executor::block_on;
 use proptest::prelude::*;
 use vs_core::{error::Failure, media::boxes::find};
 
-use super::{Blanks, contains, find_location, without_positions};
+use super::{Blanks, blanks::contains, find_location, without_positions};
 
 const PLACE: &[u8] = b"+48.8577+002.2950+035.000/";
 const FRAMES: &[u8] = b"frames of the picture";

@@ -1,13 +1,13 @@
 //! Accounts that are limited by age ratings.
 
-use vs_core::{error::ErrorCode, id::VideoId};
+use vs_core::id::VideoId;
 use vs_library::{about::About, folder::FolderPath, patch::VideoPatch};
 use vsd_core_state::meta::{AccessCommand, AccountChanges, NewAgeLimit};
 
 use super::{
     household::Household,
     related::Inferno,
-    support::{edit, move_of, place, refused, rename_of},
+    support::{edit, move_of, place, rename_of},
 };
 use crate::{
     ages::{AgeCause, update_ages},
@@ -177,14 +177,16 @@ async fn the_folder_of_a_series_opens_no_video() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_move_out_of_the_folder_of_a_series_has_to_be_confirmed() {
+async fn a_video_that_leaves_the_folder_of_a_series_keeps_its_rating_as_its_own() {
     let home = &household().await;
-    home.library.add_at(&home.ana, "Kids/Morgue/Bonus").await;
+    let bonus = home.library.add_at(&home.ana, "Kids/Morgue/Bonus").await;
     add_series(home, "TV-MA").await;
 
-    let moved = home.library.move_videos(&home.ana, move_of(&["Bonus"], "Kids")).await;
+    home.library.move_videos(&home.ana, move_of(&["Bonus"], "Kids")).await.expect("nobody gains");
 
-    assert!(refused(moved, ErrorCode::NotConfirmed).contains("tom"));
+    assert!(!child_sees(home, bonus).await);
+    let moved = home.library.meta.local().view().video(bonus).expect("readable").expect("listed");
+    assert_eq!(moved.facts.about.and_then(|about| about.age_rating).as_deref(), Some("17"));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -15,7 +15,11 @@ impl TempLibrary {
         name: &str,
         videos: &[&str],
     ) -> v1::Playlist {
-        let request = v1::CreatePlaylistRequest { name: name.to_owned(), ..Default::default() };
+        let request = v1::CreatePlaylistRequest {
+            name: name.to_owned(),
+            everyone: true,
+            ..Default::default()
+        };
         let playlist = self.create_playlist(owner, request).await.expect("it is made");
         self.put(owner, name, videos, false).await.expect("they are added");
         playlist
