@@ -54,6 +54,8 @@ fn no_file_keeps_the_words_of_a_purged_video_and_the_others_survive_a_restart() 
     node.kill();
     node.set_timing(Timing::Erasing);
     node.restart();
+    // Only a library with accounts has an audit log.
+    must(node.tools(), "cluster secure --yes");
     node.tools().configure(&[("drop.delay", "1s")]);
     let purged = upload_with(&node, PURGED);
     let kept = upload_with(&node, KEPT);
