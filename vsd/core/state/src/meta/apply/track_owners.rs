@@ -74,6 +74,7 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Gives the sidecars of an upload to its video. Those that were rescued from the `replaced` asset keep their videos.
+    /// If that asset has stayed after all, they have none here, and are removed.
     pub(super) fn give_sidecars(
         &self,
         asset: &mut AssetRecord,
@@ -84,13 +85,18 @@ impl ApplyContext<'_, '_> {
         let (mut old_tracks, old_owners) =
             replaced.map_or_else(Default::default, |(old, owners)| (old.tracks, owners));
 
+        let listed = self.view().videos_of(asset.id, u32::MAX)?;
+
         let mut owners = TrackOwners::default();
         for track in asset.tracks.iter().filter(|track| sidecars.contains(&track.name)) {
             let videos = match old_tracks.iter().position(|old| old.sha256 == track.sha256) {
                 Some(at) => old_owners.0.get(&old_tracks.remove(at).name).cloned(),
                 None => Some([video].into()),
             };
-            owners.0.extend(videos.map(|videos| (track.name.clone(), videos)));
+            if let Some(mut videos) = videos {
+                videos.retain(|id| listed.iter().any(|video| video.id == *id));
+                owners.0.insert(track.name.clone(), videos);
+            }
         }
         self.change_owners_in(asset, |stored| *stored = owners)
     }

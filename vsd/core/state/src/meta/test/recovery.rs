@@ -10,12 +10,15 @@ use vs_core::{
 };
 use vs_library::folder::FOLDER_TAG;
 
-use super::tiers::{OBJECT, TIER, access};
+use super::{
+    access::account,
+    tiers::{OBJECT, TIER, access},
+};
 use crate::{
     meta::{
-        Command, CommandEntry, TierCommand, UploadBegin,
+        AccessCommand, AccountChanges, Command, CommandEntry, TierCommand, UploadBegin,
         table::{
-            AssetState, Response,
+            AssetState, Response, VideoAccess,
             backup_targets::{BackupSchedule, NodeFolder},
             notes::{KNOWN_BACKUPS_MAX, KnownBackup},
             tiers::{BucketAccess, LossCause, TierSnapshot},
@@ -153,6 +156,26 @@ fn an_added_track_is_dropped_only_if_it_was_given_up_and_is_then_remembered() {
     let replaced = meta.run(original_stored(2, BALLOT, FILM));
     assert_eq!(replaced, Response::Listed { video: video_id(1), asset: new });
     assert_eq!(meta.asset(new).lost_tracks, [content_hash(POSTER)]);
+}
+
+#[test]
+fn an_upload_that_is_listed_beside_keeps_no_copy_of_the_other_video_s_tracks() {
+    let (mut meta, old) = with_unreadable_video();
+    let changes = AccountChanges::default();
+    meta.run(
+        AccessCommand::AccountAdd { account: account(2), name: "ana".to_owned(), changes }.into(),
+    );
+    let access = VideoAccess { owner: Some(account(2)), viewers: None, is_confined: true };
+    let beside = meta.open(UploadBegin { access, ..begin(2) });
+
+    assert_eq!(
+        store(&mut meta, 2, beside, true),
+        Response::Listed { video: video_id(2), asset: beside }
+    );
+    meta.commit(2, beside, BALLOT, FILM);
+    assert!(meta.asset(old).track("poster").is_some());
+    assert_eq!(meta.asset(beside).track("poster"), None);
+    invariant::check(&meta.tables);
 }
 
 #[test]
