@@ -112,3 +112,34 @@ fn a_picture_below_a_link_has_no_metadata() {
         assert!(!contains(&picture.body, PLACE), "{file}");
     }
 }
+
+#[test]
+fn a_guest_plays_the_frames_of_a_camcorder_without_their_position() {
+    const NOTES: &[u8] = b"MDPM\x02\xb1North\xb2PLACE";
+    let library = Library::start(&[]);
+    let admin = library.admin();
+
+    // ffmpeg inserts only text, which is then overwritten.
+    let filler = "x".repeat(NOTES.len());
+    let filter = format!("h264_metadata=sei_user_data=17ee8c60f84d11d98cd60800200c9a66+{filler}");
+    let file = write(admin, "00000.mkv", "");
+    let source = Clip::Short.path().display().to_string();
+    ffmpeg(&["-y", "-i", &source, "-c", "copy", "-bsf:v", &filter, &file.display().to_string()]);
+    let mut bytes = fs::read(&file).expect("readable");
+    let at = bytes.windows(filler.len()).position(|it| it == filler.as_bytes()).expect("inserted");
+    bytes[at..at + NOTES.len()].copy_from_slice(NOTES);
+    fs::write(&file, bytes).expect("writable");
+
+    let id = admin.upload(&file, &[]).id;
+    let first_piece = |flags: &[&str]| {
+        let link = Issued::by(admin, &[&["share", &id], flags].concat());
+        let get = |file: &str| library.ask("GET", &format!("{}/{file}", link.path()), &[], "").body;
+        let master = String::from_utf8(get("source.m3u8")).expect("text");
+        let playlist = master.lines().find(|line| line.ends_with("index.m3u8")).expect("a video");
+        get(&playlist.replace("index.m3u8", "0.m4s"))
+    };
+    let stored = first_piece(&["--download", "--with-location"]);
+    let played = first_piece(&[]);
+    assert!(contains(&stored, "PLAC") && !contains(&played, "PLAC"));
+    assert_eq!(played.len(), stored.len());
+}

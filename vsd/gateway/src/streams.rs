@@ -283,7 +283,7 @@ impl TrackRequest<'_> {
                         .await?;
                 }
 
-                let bytes = media.read_fragments(track, range.clone());
+                let bytes = media.read_piece(track, range.clone(), &self.call.caller);
                 typed(
                     mp4_type(track),
                     self.gateway.send(media, range.end - range.start, bytes).await?,

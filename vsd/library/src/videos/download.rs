@@ -8,7 +8,7 @@ use vs_core::{
     error::Failure,
     manifest::{Track, TrackKind},
 };
-use vsd_core_media::location::{Blanks, find_location, without_positions};
+use vsd_core_media::location::{Blanks, NotesEraser, find_location, without_positions};
 use vsd_core_state::access::caller::Caller;
 
 use super::media::{ByteStream, Media};
@@ -67,6 +67,22 @@ impl<'a> Download<'a> {
 }
 
 impl Media {
+    /// Reads whole fragments for a player. The frames of a camcorder may have its position.
+    pub fn read_piece(
+        self: &Arc<Self>,
+        track: &Track,
+        range: Range<u64>,
+        caller: &Caller,
+    ) -> ByteStream {
+        let stored = self.read_fragments(track, range);
+        if caller.gets_location() || track.kind != TrackKind::Video {
+            return stored;
+        }
+
+        let mut eraser = NotesEraser::default();
+        stored.map_ok(move |bytes| eraser.push(bytes)).boxed()
+    }
+
     /// Reads subtitles as WebVTT. Those of a drone have its positions.
     pub async fn read_subtitles(
         self: &Arc<Self>,

@@ -6,6 +6,7 @@
 //! Invariant: a file that shows a location which cannot be overwritten is refused.
 
 mod blanks;
+mod camcorder;
 mod mp4;
 mod subtitles;
 mod tags;
@@ -17,7 +18,7 @@ use std::ops::Range;
 use bytes::Bytes;
 use vs_core::error::Failure;
 
-pub use self::{blanks::Blanks, subtitles::without_positions};
+pub use self::{blanks::Blanks, camcorder::NotesEraser, subtitles::without_positions};
 
 /// Returns what has to be overwritten in a file. `container` is ffprobe's name of its format, and `read` reads a range of it.
 ///
@@ -28,6 +29,13 @@ pub async fn find_location<Read: Future<Output = Result<Bytes, Failure>>>(
     file_bytes: u64,
     read: impl Fn(Range<u64>) -> Read,
 ) -> Result<Blanks, Failure> {
+    // A remux carries a camcorder's notes into any container.
+    for range in tags::ends_of(file_bytes) {
+        if camcorder::has_position(&read(range).await?) {
+            return Err(blanks::unremovable("that cannot be removed from its frames"));
+        }
+    }
+
     let blanks = match container.split(',').next().unwrap_or_default() {
         "mov" => mp4::find(file_bytes, read).await?,
         family => tags::find(family, file_bytes, read).await?,

@@ -23,12 +23,8 @@ pub(super) async fn find<Read: Future<Output = Result<Bytes, Failure>>>(
     file_bytes: u64,
     read: impl Fn(Range<u64>) -> Read,
 ) -> Result<Vec<Blank>, Failure> {
-    let head = 0..file_bytes.min(SEARCHED_BYTES);
-    let tail = file_bytes.saturating_sub(SEARCHED_BYTES)..file_bytes;
-    let searched = if head == tail { vec![head] } else { vec![head, tail] };
-
     let mut blanks = Vec::new();
-    for range in searched {
+    for range in ends_of(file_bytes) {
         let bytes = read(range.clone()).await?.to_ascii_lowercase();
         let values = coordinates_in(&bytes);
 
@@ -36,7 +32,7 @@ pub(super) async fn find<Read: Future<Output = Result<Bytes, Failure>>>(
             // A page of Ogg has a checksum, without which players drop it.
             "ogg" => !values.is_empty(),
             "asf" => contains(&bytes, TAG_NAME_IN_UTF16),
-            "mpegts" => contains(&bytes, TELEMETRY_KEY) || has_camcorder_position(&bytes),
+            "mpegts" => contains(&bytes, TELEMETRY_KEY),
             _ => false,
         };
         if is_unremovable {
@@ -54,14 +50,11 @@ pub(super) async fn find<Read: Future<Output = Result<Bytes, Failure>>>(
     Ok(blanks)
 }
 
-/// Whether the frames of an AVCHD camcorder have a latitude, in bytes whose letters are in lower case. Its notes follow the mark
-/// `MDPM`, and the field 0xb1 says north or south.
-fn has_camcorder_position(bytes: &[u8]) -> bool {
-    const NOTES_BYTES_MAX: usize = 400;
-    memmem::find_iter(bytes, b"mdpm").any(|at| {
-        let notes = &bytes[at..bytes.len().min(at + NOTES_BYTES_MAX)];
-        contains(notes, b"\xb1n\0\0") || contains(notes, b"\xb1s\0\0")
-    })
+/// Returns the ranges at the beginning and the end of a file that are searched.
+pub(super) fn ends_of(file_bytes: u64) -> Vec<Range<u64>> {
+    let head = 0..file_bytes.min(SEARCHED_BYTES);
+    let tail = file_bytes.saturating_sub(SEARCHED_BYTES)..file_bytes;
+    if head == tail { vec![head] } else { vec![head, tail] }
 }
 
 /// Returns where the values of the location tags are, in bytes whose letters are in lower case.

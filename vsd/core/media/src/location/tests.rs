@@ -3,10 +3,13 @@ use futures::executor::block_on;
 use proptest::prelude::*;
 use vs_core::{error::Failure, media::boxes::find};
 
-use super::{Blanks, blanks::contains, find_location, without_positions};
+use super::{Blanks, NotesEraser, blanks::contains, find_location, without_positions};
 
 const PLACE: &[u8] = b"+48.8577+002.2950+035.000/";
 const FRAMES: &[u8] = b"frames of the picture";
+
+/// A camcorder's notes with two fields: north, and 48 degrees.
+const NOTES: &[u8] = b"\x20\x0c\x9a\x66MDPM\x02\xb1N\0\0\x03\0\xb2\0\x30\0\x01";
 
 fn length(bytes: &[u8]) -> u32 {
     u32::try_from(bytes.len()).expect("small")
@@ -167,17 +170,25 @@ fn a_location_that_cannot_be_removed_refuses_the_download() {
     let fragmented = [mp4(b"", &[&data_track(b"gpmd", b"")]), boxed(b"moof", &[])].concat();
     let ogg = [b"location=", PLACE].concat();
 
-    for (container, file) in [
-        ("mov", fragmented),
-        ("ogg", ogg),
-        ("mpegts", b"MDPM\x02\xb0\x02\x02\0\0\xb1N\0\0\x03\0".to_vec()),
-    ] {
+    for (container, file) in
+        [("mov", fragmented), ("ogg", ogg), ("mpegts", NOTES.to_vec()), ("mov", mp4(NOTES, &[]))]
+    {
         let refusal = blanks_of(container, &file).expect_err("refused");
         assert_eq!(refusal.what, "this link cannot download the file");
     }
 }
 
 proptest! {
+    #[test]
+    fn the_notes_of_a_camcorder_are_erased_however_the_track_is_sliced(slice_bytes in 1..80_usize) {
+        const ERASED: &[u8] = b"\x20\x0c\x9a\x66MDPM\x02\x01\x01\0\0\x03\0\x01\0\x01\0\x01";
+        let track = [FRAMES, NOTES, FRAMES, NOTES, FRAMES].concat();
+
+        let mut eraser = NotesEraser::default();
+        let slices = track.chunks(slice_bytes).map(|slice| eraser.push(Bytes::copy_from_slice(slice)));
+        prop_assert_eq!(Vec::from_iter(slices).concat(), [FRAMES, ERASED, FRAMES, ERASED, FRAMES].concat());
+    }
+
     #[test]
     fn a_range_of_the_copy_equals_that_part_of_the_whole(start in 0..300_usize, length in 0..300_usize) {
         let file = mp4(PLACE, &[&data_track(b"gpmd", b""), &boxed(b"udta", &[&boxed(b"loci", &[PLACE])])]);
