@@ -18,6 +18,16 @@ if ! is_at_least "${rust_found:-0}" "$rust_needed"; then
   exit 1
 fi
 
+# Debian's Node.js is too old, so it is not among the packages.
+if [ -n "${1:-}" ]; then
+  node_needed=$(sed -n 's/^ *"node": ">=\(.*\)"/\1/p' "$(dirname "$0")/../tests/browser/package.json")
+  node_found=$(node --version 2>/dev/null | tr -d v || true)
+  if ! is_at_least "${node_found:-0}" "$node_needed"; then
+    echo "missing: Node.js $node_needed or later (found: ${node_found:-none}). Install it from https://nodejs.org" >&2
+    exit 1
+  fi
+fi
+
 packages=()
 optional=()
 command -v g++ >/dev/null || packages+=(g++)
@@ -47,10 +57,6 @@ fi
 if [ "${1:-}" = lint ] || [ "${1:-}" = tests ]; then
   command -v shellcheck >/dev/null || packages+=(shellcheck)
   python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
-fi
-if [ -n "${1:-}" ]; then
-  command -v node >/dev/null || packages+=(nodejs)
-  command -v npm >/dev/null || packages+=(npm)
 fi
 if [ "${1:-}" = browsers ]; then
   command -v firefox-esr >/dev/null || packages+=(firefox-esr)
@@ -112,10 +118,6 @@ if [ "${1:-}" = tests ] && ! "$(dirname "$0")/servers.sh" install garage >/dev/n
 fi
 
 if [ -n "${1:-}" ]; then
-  if ! is_at_least "$(node --version)" v18.19; then
-    echo "missing: Node.js 18.19 or later. Install it from https://nodejs.org" >&2
-    exit 1
-  fi
   cd "$(dirname "$0")/../tests/browser"
   [ node_modules/.package-lock.json -nt package-lock.json ] || npm ci --loglevel=error >&2
 fi

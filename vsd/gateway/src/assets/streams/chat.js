@@ -98,7 +98,7 @@ export class Chat {
   }
 
   async #readPages() {
-    for (let hasMore = true; hasMore; ) {
+    for (let hasMore = true; hasMore;) {
       const viewer = this.isViewer ? `&viewer=${VIEWER}` : '';
       const answer = await this.gateways.fetch(`${this.url}?after=${this.#after}${viewer}`);
       /** @type {ChatPage} */
