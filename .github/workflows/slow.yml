@@ -19,7 +19,7 @@ jobs:
     timeout-minutes: 240
     # The container is that of ci.yml.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged --init
     steps:
       # `make mixed` builds earlier commits.
@@ -27,6 +27,9 @@ jobs:
         with:
           fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v3
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: apt-get update && apt-get install --no-remove -y espeak-ng
         if: matrix.target == 'speech'

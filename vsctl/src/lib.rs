@@ -42,7 +42,6 @@ const WORKER_THREADS: usize = 2;
 const PIN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Runs the command line of this process.
-#[must_use]
 pub fn main() -> ExitCode {
     if respond_if_asked(Program::Vsctl, command) {
         return ExitCode::SUCCESS;

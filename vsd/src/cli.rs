@@ -257,7 +257,6 @@ pub fn manual() -> Manual {
 }
 
 /// Runs the command line.
-#[must_use]
 pub fn main() -> ExitCode {
     let is_child = |argument: &str| std::env::args_os().skip(1).eq([argument]);
     let exit_code =

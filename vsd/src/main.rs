@@ -7,7 +7,7 @@ use std::{
 };
 
 #[global_allocator]
-static ALLOCATOR: vsd_allocator::MiMalloc = vsd_allocator::MiMalloc;
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// For how many milliseconds the allocator keeps freed memory. With its own default of a second, an
 /// upload takes 50 MiB more and is no faster.

@@ -55,7 +55,6 @@ pub fn manual() -> Manual {
 }
 
 /// Runs the command line of this process.
-#[must_use]
 pub fn main() -> ExitCode {
     let began = Instant::now();
     if cli::completion::respond_if_asked(Program::Vsplay, command) {

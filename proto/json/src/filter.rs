@@ -392,7 +392,10 @@ fn parse_time(value: &str, zone: TimeZone) -> Result<Timestamp, String> {
     let moment = if value.contains('T') {
         value.parse()
     } else {
-        value.parse::<DateTime>().and_then(|day| day.to_zoned(zone)).map(|start| start.timestamp())
+        value
+            .parse::<DateTime>()
+            .and_then(|day| day.to_zoned_datetime(zone))
+            .map(|start| start.timestamp())
     };
     moment.map(Timestamp).map_err(|_| {
         format!(

@@ -66,7 +66,6 @@ impl FolderPath {
     }
 
     /// Returns the components of the path, outermost first.
-    #[must_use]
     pub fn names(&self) -> impl DoubleEndedIterator<Item = &str> {
         self.0.split('/').filter(|name| !name.is_empty())
     }

@@ -95,7 +95,6 @@ fn say(line: &str) {
     let _ = writeln!(std::io::stderr(), "{line}");
 }
 
-#[must_use]
 pub fn main() -> ExitCode {
     let args = Args::parse();
     let mutants = match args.mutant.as_deref().map(mutants) {

@@ -45,7 +45,8 @@ pub(super) async fn draw(videos: &[v1::Video], app: &App) -> anyhow::Result<()> 
         // A half block shows two pixels, so each line of text takes two rows of the picture.
         let mut text = String::new();
         let (pixels, _) = ppm.strip_prefix(PPM_HEADER).unwrap_or_default().as_chunks::<3>();
-        for rows in pixels.chunks_exact(2 * COLUMNS) {
+        let (row_pairs, _) = pixels.as_chunks::<{ 2 * COLUMNS }>();
+        for rows in row_pairs {
             let cell = |([r, g, b], [r2, g2, b2]): (&[u8; 3], &[u8; 3])| {
                 format!("\x1b[38;2;{r};{g};{b};48;2;{r2};{g2};{b2}m▀")
             };

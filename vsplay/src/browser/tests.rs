@@ -1,7 +1,7 @@
 //! What keys do to the library's screen.
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 use ratatui::layout::Rect;
 use vs_core::error::Exit;
 use vs_wire::v1::{self, Order, Shelf};

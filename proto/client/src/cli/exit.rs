@@ -65,7 +65,6 @@ pub fn print_failure(failure: &Failure, color: ColorWhen) {
 }
 
 /// The exit status of a process.
-#[must_use]
 pub fn exit_code(exit: Exit) -> ExitCode {
     ExitCode::from(exit as u8)
 }
@@ -93,7 +92,6 @@ pub fn failure_from_chain<'a>(chain: impl Iterator<Item = &'a (dyn Error + 'stat
 }
 
 /// Prints the error that ended the program, and returns its exit status.
-#[must_use]
 pub fn report_error<'a>(
     chain: impl Iterator<Item = &'a (dyn Error + 'static)>,
     color: ColorWhen,

@@ -137,7 +137,6 @@ pub struct ChainPut {
 impl ChunkClient {
     /// Sends a chunk into a chain, and returns the answers of its nodes until `deadline`. Nothing is
     /// known of a node without an answer.
-    #[must_use]
     pub fn put_chain(&self, put: ChainPut, deadline: Duration) -> BoxStream<'static, ChainLine> {
         let client = self.clone();
         let sending = async move {

@@ -51,7 +51,7 @@ impl Proxy {
                 .hint("write @ as %40, / as %2F, ? as %3F and # as %23"));
         }
 
-        match Matcher::builder().all(value.trim()).build().intercept(url) {
+        match Matcher::builder().all(value.trim()).build_lossy().intercept(url) {
             Some(intercept) if intercept.uri().scheme_str() == Some("http") => {
                 Ok(Some(Self { intercept, variable }))
             }
@@ -107,7 +107,7 @@ impl Proxy {
 
 fn is_exempt(url: &Uri, no_proxy: &str) -> bool {
     // The matcher applies `*` only to names, and not to addresses.
-    let matcher = Matcher::builder().all("http://any").no(no_proxy).build();
+    let matcher = Matcher::builder().all("http://any").no(no_proxy).build_lossy();
     no_proxy.split(',').any(|entry| entry.trim() == "*") || matcher.intercept(url).is_none()
 }
 

@@ -4,30 +4,6 @@ use std::fmt;
 
 use isolang::Language;
 
-/// The bibliographic codes of ISO 639-2, as Matroska has them, and their terminology codes.
-const BIBLIOGRAPHIC_CODES: [(&str, &str); 20] = [
-    ("alb", "sqi"),
-    ("arm", "hye"),
-    ("baq", "eus"),
-    ("bur", "mya"),
-    ("chi", "zho"),
-    ("cze", "ces"),
-    ("dut", "nld"),
-    ("fre", "fra"),
-    ("geo", "kat"),
-    ("ger", "deu"),
-    ("gre", "ell"),
-    ("ice", "isl"),
-    ("mac", "mkd"),
-    ("mao", "mri"),
-    ("may", "msa"),
-    ("per", "fas"),
-    ("rum", "ron"),
-    ("slo", "slk"),
-    ("tib", "bod"),
-    ("wel", "cym"),
-];
-
 /// Common languages without a code of two letters.
 const OTHER_LANGUAGES: [Language; 2] = [Language::Fil, Language::Yue];
 
@@ -176,18 +152,17 @@ impl fmt::Display for LanguageTag {
 /// Whether a code in lower case is one of the bibliographic codes, such as `ger`.
 #[must_use]
 pub fn is_bibliographic_code(code: &str) -> bool {
-    lookup(&BIBLIOGRAPHIC_CODES, code).is_some()
+    Language::from_639_2b(code).is_some_and(|language| language.to_639_3() != code)
 }
 
 /// The common language that has this code or this English name.
 fn common_language(word: &str) -> Option<Language> {
-    let word = lookup(&BIBLIOGRAPHIC_CODES, word).unwrap_or(word);
     let is_common =
         |language: &Language| language.to_639_1().is_some() || OTHER_LANGUAGES.contains(language);
     let has_this_name = |language: &Language| english_name(*language).eq_ignore_ascii_case(word);
 
     Language::from_639_1(word)
-        .or(Language::from_639_3(word).filter(is_common))
+        .or(Language::from_639_3(word).or(Language::from_639_2b(word)).filter(is_common))
         .or_else(|| isolang::languages().filter(is_common).find(has_this_name))
 }
 

@@ -528,7 +528,8 @@ impl<'a> RunTable<'a> {
     }
 
     fn entries(&self, defaults: &Defaults) -> impl Iterator<Item = RunEntry> {
-        let mut cells = self.rows.chunks_exact(4).map(be_u32);
+        let (cells, _) = self.rows.as_chunks();
+        let mut cells = cells.iter().copied().map(u32::from_be_bytes);
         let mut next =
             move |column: u32| if self.present & column == 0 { None } else { cells.next() };
 

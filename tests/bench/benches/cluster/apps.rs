@@ -98,7 +98,8 @@ impl App {
     }
 
     fn watch(&mut self, videos: &[VideoId]) -> BenchResult<()> {
-        for hundred in videos.chunks_exact(100).take(WATCHED_SERIES) {
+        let (hundreds, _) = videos.as_chunks::<100>();
+        for hundred in hundreds.iter().take(WATCHED_SERIES) {
             let begun = hundred[WATCHED_OF_HUNDRED];
             self.ask(
                 "POST",

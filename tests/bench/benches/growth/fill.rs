@@ -15,7 +15,7 @@ use std::{
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use nix::sys::signal::Signal;
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 use tokio::runtime::{Handle, Runtime};
 use uuid::Uuid;
 use vs_client::connect::{

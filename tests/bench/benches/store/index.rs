@@ -2,7 +2,7 @@
 
 use std::{collections::HashMap, hint::black_box, path::Path};
 
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 
 use crate::{
     Effort,

@@ -140,7 +140,7 @@ fn day_of(at_ms: u64) -> u64 {
 /// Months since the year 0, in UTC.
 fn month_of(at_ms: u64) -> u64 {
     let time = i64::try_from(at_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
-    let date = time.unwrap_or(Timestamp::MAX).to_zoned(TimeZone::UTC);
+    let date = time.unwrap_or(Timestamp::MAX).to_zoned_datetime(TimeZone::UTC);
     u64::from(date.year().unsigned_abs()) * 12 + u64::from(date.month().unsigned_abs())
 }
 

@@ -113,8 +113,10 @@ impl Census {
             .await?;
         }
 
-        let tag =
-            v1::Tag { key: GONE_TAG.to_owned(), value: jiff::Zoned::now().date().to_string() };
+        let tag = v1::Tag {
+            key: GONE_TAG.to_owned(),
+            value: jiff::ZonedDateTime::now().date().to_string(),
+        };
         let mut gone = 0_usize;
         for video in
             self.expected.difference(&self.listed).filter(|video| !self.unchecked.contains(*video))

@@ -32,7 +32,10 @@ pub(super) fn show_moment(at_ms: u64, style: &Style) -> String {
     let when = human::when(style, at_ms);
     match Timestamp::from_millisecond(at_ms.cast_signed()) {
         Ok(at) if !style.exact_times => {
-            format!("{} ({when})", at.to_zoned(TimeZone::system()).strftime("%a %Y-%m-%d %H:%M %Z"))
+            format!(
+                "{} ({when})",
+                at.to_zoned_datetime(TimeZone::system()).strftime("%a %Y-%m-%d %H:%M %Z")
+            )
         }
         _ => when,
     }

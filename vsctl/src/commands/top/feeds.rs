@@ -243,7 +243,7 @@ impl<'a> Feeds<'a> {
         let mut last_rounds: BTreeMap<NodeId, u64> = BTreeMap::new();
         let mut ticks = ticks(INTERVAL);
 
-        for round in 0.. {
+        for round in 0..u64::MAX {
             ticks.tick().await;
             let mut nodes = self.connection.addrs();
             clients.retain(|known, _| nodes.iter().any(|(_, addr)| addr == known));

@@ -186,7 +186,9 @@ fn find_videos(
 /// Returns the length of a span that begins at a date, since years and months differ in length.
 fn span_ms(text: &str, from: LocalDate) -> Result<i64, Failure> {
     let end = text.trim().parse::<Span>().and_then(|span| {
-        Timestamp::from_millisecond(from.local_ms)?.to_zoned(TimeZone::UTC).checked_add(span)
+        Timestamp::from_millisecond(from.local_ms)?
+            .to_zoned_datetime(TimeZone::UTC)
+            .checked_add(span)
     });
     let end = end.map_err(|_| {
         invalid(format!("invalid date offset `{text:.40}`"))

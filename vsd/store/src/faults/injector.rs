@@ -16,7 +16,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use rand::{Rng, SeedableRng, rngs::StdRng, seq::SliceRandom};
+use rand::{RngExt, SeedableRng, rngs::StdRng, seq::SliceRandom};
 use tonic::{Request, Response, Status, service::Routes};
 use vs_client::faulty_link::{LinkFault, LinkFaults};
 use vs_core::{

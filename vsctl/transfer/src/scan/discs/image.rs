@@ -109,7 +109,7 @@ fn read(file: &File, range: &Range<u64>) -> Result<Vec<u8>, ImageError> {
 pub(super) mod tests {
     use std::fs;
 
-    use rand::{Rng, SeedableRng, rngs::StdRng};
+    use rand::{RngExt, SeedableRng, rngs::StdRng};
 
     use super::*;
 

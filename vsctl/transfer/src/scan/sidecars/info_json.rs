@@ -154,7 +154,7 @@ fn keywords(listed: &Value) -> Vec<String> {
 /// The start of a day such as `20190312`.
 fn day_ms(day: &Value) -> Option<u64> {
     let date = Date::strptime("%Y%m%d", day.as_str()?).ok()?;
-    u64::try_from(date.to_zoned(TimeZone::UTC).ok()?.timestamp().as_millisecond()).ok()
+    u64::try_from(date.to_zoned_datetime(TimeZone::UTC).ok()?.timestamp().as_millisecond()).ok()
 }
 
 fn chapters(listed: &Value) -> Vec<Chapter> {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rand::{Rng, rngs::StdRng, seq::IndexedRandom};
+use rand::{RngExt, rngs::StdRng, seq::IndexedRandom};
 use vs_core::{
     hash::Hash,
     id::{AccountId, Ballot, ClusterId, GroupId, VideoId},
@@ -64,8 +64,7 @@ impl Edit {
         let link = library.links().choose(rng).map_or(Hash([0; 32]), |link| link.hash);
 
         let count = rng.random_range(0..=ACCOUNTS.len());
-        let members: Names =
-            ACCOUNTS.choose_multiple(rng, count).map(|name| (*name).to_owned()).collect();
+        let members: Names = ACCOUNTS.sample(rng, count).map(|name| (*name).to_owned()).collect();
         let group = rng.random_bool(0.4).then(|| format!("@{GROUP}"));
         let viewers = rng.random_bool(0.7).then(|| members.iter().cloned().chain(group).collect());
 

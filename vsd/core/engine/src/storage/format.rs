@@ -356,7 +356,7 @@ impl FooterEntry {
     }
 
     /// The entry, if it is possible in a file whose records end at `records_end`.
-    fn decode(bytes: &[u8], records_end: u64) -> Option<Self> {
+    fn decode(bytes: &[u8; ENTRY_BYTES], records_end: u64) -> Option<Self> {
         let payload_bytes = u32_at(bytes, 52);
         let offset = u64::from(u32_at(bytes, 48)) * BLOCK_BYTES;
         let inside = offset >= RECORDS_START && offset + record_bytes(payload_bytes) <= records_end;
@@ -460,8 +460,9 @@ pub(crate) fn decode_entries(bytes: &[u8], trailer: &Trailer) -> Option<Vec<Foot
         return None;
     }
 
+    let (encoded, _) = bytes.as_chunks();
     let decode = |entry| FooterEntry::decode(entry, trailer.records_end);
-    let entries: Vec<_> = bytes.chunks_exact(ENTRY_BYTES).map(decode).collect::<Option<_>>()?;
+    let entries: Vec<_> = encoded.iter().map(decode).collect::<Option<_>>()?;
     // Compaction finds entries by binary search, so a footer that is not sorted is damaged.
     entries.is_sorted_by_key(|entry| (entry.key, entry.sequence)).then_some(entries)
 }

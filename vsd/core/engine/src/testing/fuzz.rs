@@ -239,7 +239,8 @@ fn fix_footer(bytes: &mut [u8], salt: Salt, file_bytes: u64) {
 fn fix_superblock(bytes: &mut [u8]) {
     let copies = RECORDS_START.min(bytes.len() as u64);
     let (headers, _) = bytes.split_at_mut(usize::try_from(copies).expect("8192"));
-    headers.chunks_exact_mut(FILE_HEADER_BYTES).for_each(fix_file_header);
+    let (headers, _) = headers.as_chunks_mut::<FILE_HEADER_BYTES>();
+    headers.iter_mut().for_each(|header| fix_file_header(header));
     let Some(salt) = bytes.get(24..40).and_then(|salt| salt.first_chunk()).copied().map(Salt)
     else {
         return;
@@ -315,7 +316,8 @@ fn accepts_footer(bytes: &[u8]) -> bool {
     let again = encode_footer(&mut entries, trailer.records_end, damage, salt);
 
     // Decoding ignores reserved bytes and padding, so they are cleared for the comparison.
-    footer[..listed].chunks_exact_mut(ENTRY_BYTES).for_each(|entry| entry[ENTRY_RESERVED].fill(0));
+    let (encoded, _) = footer[..listed].as_chunks_mut::<ENTRY_BYTES>();
+    encoded.iter_mut().for_each(|entry| entry[ENTRY_RESERVED].fill(0));
     let end = footer.len() - TRAILER_BYTES;
     footer[listed..end].fill(0);
     footer[end..][TRAILER_RESERVED].fill(0);

@@ -144,7 +144,8 @@ impl Draft {
         let window_start_ms = self.heard_ms;
         let length_ms = (samples.len() / BYTES_PER_MS) as u64;
         self.heard_ms += length_ms;
-        if samples.chunks_exact(PAUSE_BYTES).all(|part| level(part) <= SILENCE_LEVEL_MAX) {
+        let (parts, _) = samples.as_chunks::<PAUSE_BYTES>();
+        if parts.iter().all(|part| level(part) <= SILENCE_LEVEL_MAX) {
             return Ok(());
         }
 

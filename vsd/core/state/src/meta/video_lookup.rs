@@ -179,7 +179,8 @@ fn prefix_range(text: &str, digits_min: usize) -> Option<(Vec<u8>, Vec<u8>)> {
     let bytes = |filler: u8| {
         let padded: Vec<u8> =
             nibbles.iter().copied().chain(std::iter::repeat(filler)).take(32).collect();
-        padded.chunks_exact(2).map(|pair| (pair[0] << 4) | pair[1]).collect::<Vec<u8>>()
+        let (pairs, _) = padded.as_chunks();
+        pairs.iter().map(|[high, low]| (high << 4) | low).collect::<Vec<u8>>()
     };
     let from = [vec![Videos::TAG], bytes(0)].concat();
     // The end is one byte longer than any id, so that the range includes the last id.

@@ -17,7 +17,7 @@ pub(crate) fn date(wall_ms: u64, format: &str) -> Option<String> {
 /// A wall time as the clocks of a zone show it, such as `Fri 8 Jan, 09:00 CET`.
 pub(crate) fn moment(wall_ms: u64, zone: &TimeZone) -> Option<String> {
     let time = Timestamp::from_millisecond(wall_ms.try_into().ok().filter(|ms| *ms > 0)?).ok()?;
-    Some(time.to_zoned(zone.clone()).strftime("%a %-d %b, %H:%M %Z").to_string())
+    Some(time.to_zoned_datetime(zone.clone()).strftime("%a %-d %b, %H:%M %Z").to_string())
 }
 
 /// A duration in words: in its largest unit, and rounded down.

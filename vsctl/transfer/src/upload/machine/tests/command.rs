@@ -3,7 +3,7 @@
 
 use std::collections::VecDeque;
 
-use rand::{Rng, seq::IndexedRandom};
+use rand::{RngExt, seq::IndexedRandom};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,

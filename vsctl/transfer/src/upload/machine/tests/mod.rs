@@ -6,7 +6,7 @@ mod command;
 
 use std::ops::Range;
 
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 
 use cluster::Cluster;
 use command::{Bug, Command, Violation};

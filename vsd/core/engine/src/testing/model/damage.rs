@@ -29,11 +29,10 @@ impl DiskRecord {
 
 /// All records of a file with a valid header.
 pub(super) fn records(bytes: &[u8]) -> Vec<DiskRecord> {
-    let salt = bytes.chunks_exact(FILE_HEADER_BYTES).take(2).find_map(|copy| {
-        match FileHeader::decode(copy.try_into().expect("of this length")) {
-            FileHeaderCheck::Valid(header) => Some(header.salt),
-            _ => None,
-        }
+    let (copies, _) = bytes.as_chunks();
+    let salt = copies.iter().take(2).find_map(|copy| match FileHeader::decode(copy) {
+        FileHeaderCheck::Valid(header) => Some(header.salt),
+        _ => None,
     });
     let Some(salt) = salt else { return Vec::new() };
     let block = usize::try_from(BLOCK_BYTES).expect("small");

@@ -197,7 +197,8 @@ proptest! {
         let mut cutter = VideoCutter::new(&plan, 0..plan.piece_count());
         let mut written = Vec::new();
         let mut pieces = Vec::new();
-        for (group, at) in times.chunks_exact(4).flat_map(|group| [0, 3, 1, 2].map(|at| (group, at))) {
+        let (groups, _) = times.as_chunks::<4>();
+        for (group, at) in groups.iter().flat_map(|group| [0, 3, 1, 2].map(|at| (group, at))) {
             let frame = Sample { time: group[at].cast_signed(), is_key: at == 0, data: "x".into() };
             written.push(frame.clone());
             pieces.extend(cutter.push(&format, frame).expect("it is valid"));
