@@ -7,7 +7,11 @@
 
 use std::time::Duration;
 
-use openraft::error::{ClientWriteError, RaftError};
+use futures::{StreamExt, stream::BoxStream};
+use openraft::{
+    errors::{ClientWriteError, Fatal, ForwardReason},
+    raft::{WriteOption, WriteResult},
+};
 use tokio::{
     sync::{OwnedSemaphorePermit, mpsc, oneshot},
     time::timeout,
@@ -21,7 +25,8 @@ use vsd_core_state::{
 use super::{
     clock::LeaderClock,
     gather::gather,
-    types::{MetaError, Raft},
+    state::Raft,
+    types::{MetaError, TypeConfig},
 };
 
 /// Longest batch, unless it is one command: heartbeats wait behind it.
@@ -32,6 +37,11 @@ const COMMIT_WAIT: Duration = Duration::from_millis(20);
 /// The response to a proposal. It is `None` if this node is no longer the leader: the entry may be
 /// in the log, and another leader may commit it.
 pub(super) type Outcome = Result<Option<Response>, MetaError>;
+
+type Caller = (oneshot::Sender<Outcome>, OwnedSemaphorePermit);
+/// An entry of the log, and the caller of each command in it.
+type Batch = (CommandEntry, Vec<Caller>);
+type RaftResult = Result<WriteResult<TypeConfig>, Fatal<TypeConfig>>;
 
 /// A command that waits to be written to the log.
 pub(super) struct Proposal {
@@ -59,73 +69,91 @@ pub(super) async fn write_batches(
 ) {
     let mut waiting = Vec::new();
     while let callers @ 1.. = queue.recv_many(&mut waiting, usize::MAX).await {
-        if !waiting.iter().all(|proposal| is_upkeep(&proposal.entry.command)) {
-            write_idle_time(&raft, &clock).await;
-        }
+        let is_all_upkeep = waiting.iter().all(|proposal| is_upkeep(&proposal.entry.command));
+        let tick = if is_all_upkeep { None } else { idle_time_batch(&clock) };
+        let batches = tick.into_iter().chain(into_batches(waiting.drain(..)));
+        let (entries, groups): (Vec<_>, Vec<_>) = batches.unzip();
 
-        let mut proposals = waiting.drain(..).peekable();
-        let mut last_commit = None;
-        while let Some(first) = proposals.next() {
-            let mut room = if first.needs_own_entry() {
-                0
-            } else {
-                BATCH_BYTES_MAX.saturating_sub(first.bytes)
-            };
-            let mut batch = vec![first];
-            while let Some(next) =
-                proposals.next_if(|next| next.bytes <= room && !next.needs_own_entry())
-            {
-                room -= next.bytes;
-                batch.push(next);
-            }
-            last_commit = Some(tokio::spawn(commit(raft.clone(), batch)));
-        }
+        // Raft accepts all entries of one call or none, so no command overtakes the tick.
+        let results = match raft.client_write_many(entries, WriteOption::default()).await {
+            Ok(results) => results,
+            Err(fatal) => futures::stream::repeat_with(move || Err(fatal.clone())).boxed(),
+        };
+        let commit = tokio::spawn(answer_in_order(results, groups));
 
-        // Let the next batch fill while this one commits. The callers get the outcome from
-        // `commit`, so it is not needed here.
-        if let Some(commit) = last_commit {
-            let _ = timeout(COMMIT_WAIT, commit).await;
-            gather(callers, || queue.len()).await;
-        }
+        // Let the next batch fill while these commit. The callers get the outcome from
+        // `answer_in_order`, so it is not needed here.
+        let _ = timeout(COMMIT_WAIT, commit).await;
+        gather(callers, || queue.len()).await;
     }
 }
 
-/// Hands Raft the tick that has to precede a command, without waiting for its commit.
-async fn write_idle_time(raft: &Raft, clock: &LeaderClock) {
-    // If the state cannot be read or Raft has stopped, the command fails for the same reason.
-    if let Ok(Some(command)) = clock.tick_before_command() {
-        let entry = CommandEntry { wall_ms: wall_ms(), client: None, command };
-        drop(raft.client_write_ff(entry).await);
-    }
+/// Returns the tick that has to precede a command. Nobody waits for its outcome.
+fn idle_time_batch(clock: &LeaderClock) -> Option<Batch> {
+    // If the state cannot be read, the command fails for the same reason.
+    let command = clock.tick_before_command().ok()??;
+    Some((CommandEntry { wall_ms: wall_ms(), client: None, command }, Vec::new()))
 }
 
-/// Writes a batch, which must not be empty, as one log entry and answers its callers.
-async fn commit(raft: Raft, batch: Vec<Proposal>) {
+/// Puts proposals into as few entries as their order allows.
+fn into_batches(proposals: impl Iterator<Item = Proposal>) -> Vec<Batch> {
+    let mut proposals = proposals.peekable();
+    let mut batches = Vec::new();
+    while let Some(first) = proposals.next() {
+        let mut room =
+            if first.needs_own_entry() { 0 } else { BATCH_BYTES_MAX.saturating_sub(first.bytes) };
+        let mut sharing = vec![first];
+        while let Some(next) =
+            proposals.next_if(|next| next.bytes <= room && !next.needs_own_entry())
+        {
+            room -= next.bytes;
+            sharing.push(next);
+        }
+        batches.push(join(sharing));
+    }
+    batches
+}
+
+/// Makes one entry of proposals, of which there must be at least one.
+fn join(proposals: Vec<Proposal>) -> Batch {
     let (mut entries, callers): (Vec<CommandEntry>, Vec<_>) =
-        batch.into_iter().map(|one| (one.entry, (one.reply, one.permit))).unzip();
-    let is_shared = entries.len() > 1;
-    let entry = if is_shared {
-        let wall_ms = entries[0].wall_ms;
-        CommandEntry { wall_ms, client: None, command: Command::Batch { entries } }
-    } else {
-        entries.remove(0)
-    };
+        proposals.into_iter().map(|one| (one.entry, (one.reply, one.permit))).unzip();
+    if entries.len() == 1 {
+        return (entries.remove(0), callers);
+    }
 
-    let outcome = match raft.client_write(entry).await {
-        Ok(written) => Ok(Some(written.data)),
-        Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_))) => Ok(None),
-        Err(error) => Err(MetaError::stopped(error)),
-    };
+    let wall_ms = entries[0].wall_ms;
+    (CommandEntry { wall_ms, client: None, command: Command::Batch { entries } }, callers)
+}
 
-    let outcomes = match outcome {
-        Ok(Some(Response::Batch(responses))) if is_shared => {
-            responses.into_iter().map(Some).map(Ok).collect()
+/// Answers the callers of each entry as its result arrives.
+async fn answer_in_order(mut results: BoxStream<'static, RaftResult>, groups: Vec<Vec<Caller>>) {
+    for callers in groups {
+        let outcomes = match outcome_of(results.next().await.unwrap_or(Err(Fatal::Stopped))) {
+            Ok(Some(Response::Batch(responses))) if callers.len() > 1 => {
+                responses.into_iter().map(Some).map(Ok).collect()
+            }
+            outcome => vec![outcome; callers.len()],
+        };
+
+        for ((reply, permit), outcome) in callers.into_iter().zip(outcomes) {
+            drop(permit);
+            // a caller that has gone needs no response
+            let _ = reply.send(outcome);
         }
-        outcome => vec![outcome; callers.len()],
-    };
-    for ((reply, permit), outcome) in callers.into_iter().zip(outcomes) {
-        drop(permit);
-        // a caller that has gone needs no response
-        let _ = reply.send(outcome);
+    }
+}
+
+fn outcome_of(result: RaftResult) -> Outcome {
+    match result.map_err(MetaError::stopped)? {
+        Ok(written) => Ok(Some(written.response)),
+        // No quorum has answered lately. The entry is not in the log, so it may be proposed again.
+        Err(ClientWriteError::ForwardToLeader(to)) if to.reason == ForwardReason::LeaseExpired => {
+            Err(MetaError::NotLeader { leader: None })
+        }
+        Err(ClientWriteError::ForwardToLeader(_) | ClientWriteError::LogEntryDiscarded(_)) => {
+            Ok(None)
+        }
+        Err(error) => Err(MetaError::stopped(error)),
     }
 }

@@ -1,15 +1,14 @@
 //! Starts elections and sends heartbeats, instead of openraft.
 //!
-//! openraft draws one election timeout for the life of a process, so two nodes with the same
-//! timeout split the votes again and again; it has no pre-vote and no transfer of leadership. Here
-//! every timeout is drawn anew ([`vsd_core_state::raft::election`]), a node starts an election only after
-//! a majority would vote for it (Raft dissertation, 9.6), so that a node that was cut off deposes
-//! nobody, and a leader that stops transfers leadership.
+//! openraft's timeouts are fixed, but these grow on a busy machine
+//! ([`vsd_core_state::raft::election`]), and a node that is alone rests without any timer. A node
+//! starts an election only after a majority would vote for it (Raft dissertation, 9.6), so that a
+//! node that was cut off deposes nobody, and a leader that stops transfers leadership.
 
 use std::{collections::BTreeSet, time::Duration};
 
 use futures::future::join_all;
-use openraft::ServerState;
+use openraft::{ServerState, rt::WatchReceiver};
 use tokio::sync::watch;
 use vs_core::id::NodeId;
 use vs_wire::v1;
@@ -20,7 +19,8 @@ use super::{
     log::RaftLog,
     peers::Peers,
     propose::Proposals,
-    types::{MetaError, Raft, RaftId, leader_term},
+    state::Raft,
+    types::{MetaError, RaftId, leader_term},
 };
 
 /// The interval of Raft heartbeats. It does not grow with `metadata.election_timeout`, since a
@@ -94,7 +94,7 @@ impl Elections {
 
             if self.can_campaign() && self.wins_pre_vote().await {
                 campaigned_term = Some(metrics.current_term + 1);
-                if self.raft.trigger().elect().await.is_err() {
+                if self.raft.trigger().elect(false).await.is_err() {
                     return;
                 }
             }
@@ -197,7 +197,7 @@ impl Elections {
             }
 
             self.leadership.reset_election_timer();
-            self.raft.trigger().elect().await.map_err(MetaError::stopped)?;
+            self.raft.trigger().elect(false).await.map_err(MetaError::stopped)?;
 
             let until = tokio::time::Instant::now() + timeout;
             while tokio::time::Instant::now() < until {

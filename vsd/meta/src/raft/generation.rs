@@ -160,12 +160,7 @@ pub(crate) fn read_snapshot_meta(checkpoint: &Path) -> Result<SnapshotMeta, Stat
     let db = DB::open_for_read_only(&database::options(), checkpoint, false)?;
     let last_log_id: Option<LogId> = read_key(&db, APPLIED)?;
     let last_membership = read_key(&db, MEMBERSHIP)?.unwrap_or_default();
-    let index = last_log_id.map_or(0, |id| id.index);
-
-    // two snapshots after the same entry can differ in bytes: a transfer must not continue with the
-    // other one
-    let snapshot_id = format!("{index:020}-{:08x}", rand::random::<u32>());
-    Ok(SnapshotMeta { last_log_id, last_membership, snapshot_id })
+    Ok(SnapshotMeta { last_log_id, last_membership })
 }
 
 fn read_key<T: DeserializeOwned>(db: &DB, key: &'static [u8]) -> Result<Option<T>, StateError> {

@@ -75,7 +75,7 @@ pub(crate) fn position_of(tables: &dyn KvStore) -> Result<LogPosition, TableErro
     let wall_ms = tables.get(LAST_WALL_MS)?.and_then(|bytes| bytes.try_into().ok());
     Ok(LogPosition {
         incarnation: View::new(tables).cluster()?.map_or(0, |cluster| cluster.incarnation.into()),
-        index: read_mark::<LogId>(tables, APPLIED)?.index,
+        index: read_mark::<Option<LogId>>(tables, APPLIED)?.map_or(0, |id| id.index),
         wall_ms: wall_ms.map_or(0, u64::from_be_bytes),
     })
 }

@@ -12,8 +12,9 @@ use std::{
     time::{Duration, Instant},
 };
 
-use openraft::{RaftMetrics, ServerState};
-use tokio::sync::{Notify, watch};
+use futures::FutureExt;
+use openraft::{RaftMetrics, ServerState, rt::WatchReceiver, type_config::alias::WatchReceiverOf};
+use tokio::sync::Notify;
 use vs_core::{
     id::NodeId,
     sync::lock,
@@ -27,7 +28,7 @@ use vsd_core_state::{
 
 use super::{
     peers::Peers,
-    types::{LogId, RaftId},
+    types::{LogId, TypeConfig},
 };
 
 /// For how much longer than the shortest election timeout a silent leader still counts: until the
@@ -47,7 +48,8 @@ pub(crate) enum CurrentLeader {
     Unknown,
 }
 
-pub(crate) type Metrics = RaftMetrics<RaftId, openraft::BasicNode>;
+pub(crate) type Metrics = RaftMetrics<TypeConfig>;
+pub(crate) type MetricsReceiver = WatchReceiverOf<TypeConfig, Metrics>;
 
 /// The elections that this node has seen since it started.
 #[derive(Clone, Copy, Debug, Default)]
@@ -65,7 +67,7 @@ pub(crate) struct Leadership(Arc<Inner>);
 struct Inner {
     node: NodeId,
     peers: Peers,
-    metrics: watch::Receiver<Metrics>,
+    metrics: MetricsReceiver,
     began: Instant,
     heard: Mutex<LeaderContact>,
     /// Whether this node has stopped acting as the leader, although it may not have been deposed yet.
@@ -93,7 +95,7 @@ impl Leadership {
     pub(crate) fn new(
         node: NodeId,
         peers: Peers,
-        metrics: watch::Receiver<Metrics>,
+        metrics: MetricsReceiver,
         election_timeout: Duration,
     ) -> Self {
         let min_ms = millis(election_timeout);
@@ -125,7 +127,7 @@ impl Leadership {
     }
 
     pub(crate) fn metrics(&self) -> Metrics {
-        self.0.metrics.borrow().clone()
+        self.0.metrics.borrow_watched().clone()
     }
 
     pub(crate) fn poller(&self) -> &Poller {
@@ -134,12 +136,25 @@ impl Leadership {
 
     /// Whether the cluster has no other voter or learner.
     pub(crate) fn is_only_member(&self) -> bool {
-        self.0.metrics.borrow().membership_config.nodes().all(|(id, _)| *id == self.0.node.0)
+        self.0
+            .metrics
+            .borrow_watched()
+            .membership_config
+            .nodes()
+            .all(|(id, _)| *id == self.0.node.0)
     }
 
     /// A receiver that is notified whenever Raft's state changes.
-    pub(crate) fn watch(&self) -> watch::Receiver<Metrics> {
+    pub(crate) fn watch(&self) -> MetricsReceiver {
         self.0.metrics.clone()
+    }
+
+    /// Whether Raft's task has ended, and so closed its channel.
+    pub(crate) fn has_ended(&self) -> bool {
+        // The channel reports a change that is unseen before it reports that it is closed.
+        let mut metrics = self.watch();
+        drop(metrics.borrow_and_update());
+        metrics.changed().now_or_never().is_some_and(|changed| changed.is_err())
     }
 
     /// Locks the record of contact with the leader. The first caller after a stall of the process
@@ -177,7 +192,7 @@ impl Leadership {
 
     /// The leader, provided that it was confirmed within [`Self::contact_timeout`].
     pub(crate) fn current_leader(&self) -> CurrentLeader {
-        let metrics = self.0.metrics.borrow();
+        let metrics = self.0.metrics.borrow_watched();
         match metrics.current_leader.map(NodeId) {
             Some(leader) if leader == self.0.node && metrics.state == ServerState::Leader => {
                 let voters: Vec<_> =
@@ -206,7 +221,7 @@ impl Leadership {
     /// the successor off.
     pub(crate) fn leader_term(&self) -> Option<LeaderTerm> {
         let term = {
-            let metrics = self.0.metrics.borrow();
+            let metrics = self.0.metrics.borrow_watched();
             let leads = metrics.state == ServerState::Leader;
             leads.then(|| LeaderTerm::new(metrics.current_term, self.0.node))
         };
@@ -323,7 +338,7 @@ impl Leadership {
         mine: (LeaderTerm, u64),
         theirs: (LeaderTerm, u64),
     ) -> bool {
-        let is_leader = self.0.metrics.borrow().state == ServerState::Leader;
+        let is_leader = self.0.metrics.borrow_watched().state == ServerState::Leader;
         if is_leader && self.heard().election.has_just_stalled(self.now_ms()) {
             return false;
         }
@@ -362,13 +377,13 @@ impl Leadership {
 
     /// Up to where this node knows the log to be committed.
     pub(crate) fn committed_index(&self) -> u64 {
-        let applied = self.0.metrics.borrow().last_applied.map_or(0, |id| id.index);
+        let applied = self.0.metrics.borrow_watched().last_applied.map_or(0, |id| id.index);
         self.heard().reported_commit.map_or(applied, |(_, said)| said.max(applied))
     }
 
     /// How old the state of this node may be; none when that was not learned since it started.
     pub(crate) fn state_age(&self, applied: u64) -> Option<Duration> {
-        let metrics = self.0.metrics.borrow();
+        let metrics = self.0.metrics.borrow_watched();
         if metrics.state == ServerState::Leader {
             drop(metrics);
             let (quorum_ms, settled) = self.0.peers.leader_status();

@@ -30,9 +30,8 @@ use std::{
 };
 
 use openraft::{
-    CommittedLeaderId, EntryPayload, ErrorSubject, ErrorVerb, LogState, OptionalSend,
-    RaftLogReader,
-    storage::{LogFlushed, RaftLogStorage},
+    EntryPayload, LogState, OptionalSend, RaftLogReader,
+    storage::{IOFlushed, RaftLogStorage},
 };
 use rocksdb::{DB, Direction, IteratorMode, ReadOptions, WriteBatch};
 use serde::de::DeserializeOwned;
@@ -44,7 +43,7 @@ use vsd_core_state::meta::Command;
 use super::{
     database::{self, OpenError},
     state::{NotInstalled, StateStore},
-    types::{LogEntry, LogId, StorageError, TypeConfig, Vote, storage_error},
+    types::{LeaderId, LogEntry, LogId, TypeConfig, Vote},
 };
 
 const VOTE: &[u8] = &[0x01];
@@ -229,7 +228,7 @@ impl OfflineLog {
         let entries = verify_entries(&db).map_err(|why| OpenError::damaged(path, why))?;
         let purged = get(&db, PURGED).map_err(damaged)?;
         let last = last(&db).map_err(damaged)?;
-        let vote = get(&db, VOTE).map_err(damaged)?.unwrap_or_default();
+        let vote = get(&db, VOTE).map_err(damaged)?.unwrap_or(Vote::new(0, 0));
         Ok(Self { db, entries, purged, last, vote })
     }
 
@@ -340,14 +339,14 @@ struct Syncer {
 
 /// Waits until what was written before it is durable.
 enum Waiter {
-    Raft(LogFlushed<TypeConfig>),
+    Raft(IOFlushed<TypeConfig>),
     Task(oneshot::Sender<io::Result<()>>),
 }
 
 impl Waiter {
     fn complete(self, result: io::Result<()>) {
         match self {
-            Self::Raft(callback) => callback.log_io_completed(result),
+            Self::Raft(callback) => callback.io_completed(result),
             // a caller that has gone needs no response
             Self::Task(done) => drop(done.send(result)),
         }
@@ -436,28 +435,20 @@ fn decode_entry(key: &[u8], bytes: &[u8]) -> Result<LogEntry, LogError> {
     codec::decode(bytes).map_err(|why| LogError::Entry(index, why))
 }
 
-fn unreadable(error: LogError) -> StorageError {
-    storage_error(ErrorSubject::Logs, ErrorVerb::Read, error)
-}
-
-fn unwritable(error: LogError) -> StorageError {
-    storage_error(ErrorSubject::Logs, ErrorVerb::Write, error)
-}
-
 impl RaftLogReader<TypeConfig> for RaftLog {
     async fn try_get_log_entries<RB: RangeBounds<u64> + Clone + Debug + OptionalSend>(
         &mut self,
         range: RB,
-    ) -> Result<Vec<LogEntry>, StorageError> {
-        self.entries(range, usize::MAX).map_err(unreadable)
+    ) -> io::Result<Vec<LogEntry>> {
+        self.entries(range, usize::MAX).map_err(io::Error::other)
     }
 
-    async fn limited_get_log_entries(
-        &mut self,
-        start: u64,
-        end: u64,
-    ) -> Result<Vec<LogEntry>, StorageError> {
-        self.entries(start..end, REPLICATION_BYTES_MAX).map_err(unreadable)
+    async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
+        get(&self.0.db, VOTE).map_err(io::Error::other)
+    }
+
+    async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<LogEntry>> {
+        self.entries(start..end, REPLICATION_BYTES_MAX).map_err(io::Error::other)
     }
 }
 
@@ -475,9 +466,9 @@ fn record_append(index: u64, command: &Command) {
 impl RaftLogStorage<TypeConfig> for RaftLog {
     type LogReader = Self;
 
-    async fn get_log_state(&mut self) -> Result<LogState<TypeConfig>, StorageError> {
-        let last_purged_log_id = self.purged().map_err(unreadable)?;
-        let last_log_id = self.last().map_err(unreadable)?;
+    async fn get_log_state(&mut self) -> io::Result<LogState<TypeConfig>> {
+        let last_purged_log_id = self.purged().map_err(io::Error::other)?;
+        let last_log_id = self.last().map_err(io::Error::other)?;
         Ok(LogState { last_purged_log_id, last_log_id })
     }
 
@@ -485,23 +476,14 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
         self.clone()
     }
 
-    async fn save_vote(&mut self, vote: &Vote) -> Result<(), StorageError> {
+    async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         let mut batch = WriteBatch::default();
         batch.put(VOTE, codec::encode(vote));
         let saved = self.write_synced(batch).await;
-        saved.map_err(|error| storage_error(ErrorSubject::Vote, ErrorVerb::Write, error))
+        saved.map_err(io::Error::other)
     }
 
-    async fn read_vote(&mut self) -> Result<Option<Vote>, StorageError> {
-        get(&self.0.db, VOTE)
-            .map_err(|error| storage_error(ErrorSubject::Vote, ErrorVerb::Read, error))
-    }
-
-    async fn append<I>(
-        &mut self,
-        entries: I,
-        callback: LogFlushed<TypeConfig>,
-    ) -> Result<(), StorageError>
+    async fn append<I>(&mut self, entries: I, callback: IOFlushed<TypeConfig>) -> io::Result<()>
     where
         I: IntoIterator<Item = LogEntry> + OptionalSend,
         I::IntoIter: OptionalSend,
@@ -509,7 +491,7 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
         let mut batch = WriteBatch::default();
         for entry in entries {
             let bytes = codec::encode(&entry);
-            let CommittedLeaderId { term, node_id: leader } = entry.log_id.leader_id;
+            let LeaderId { term, node_id: leader } = entry.log_id.leader_id;
             let index = entry.log_id.index;
             tracing::trace!(
                 target: "vsd::raft_trace",
@@ -523,7 +505,7 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
                 EntryPayload::Normal(normal) => record_append(index, &normal.command),
                 EntryPayload::Membership(members) => {
                     let prepared = self.0.state.prepare_for_voters(&members.voter_ids().collect());
-                    prepared.map_err(|error| unwritable(LogError::State(error)))?;
+                    prepared.map_err(|error| io::Error::other(LogError::State(error)))?;
                 }
                 EntryPayload::Blank => {}
             }
@@ -532,37 +514,39 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
 
         let batch_bytes = u64::try_from(batch.size_in_bytes()).unwrap_or(u64::MAX);
         self.0.written.fetch_add(batch_bytes, Ordering::Relaxed);
-        self.write(batch).map_err(unwritable)?;
+        self.write(batch).map_err(io::Error::other)?;
         self.0.syncer.enqueue(Waiter::Raft(callback));
         Ok(())
     }
 
-    async fn truncate(&mut self, log_id: LogId) -> Result<(), StorageError> {
-        tracing::trace!(target: "vsd::raft_trace", from = log_id.index, "truncate");
+    async fn truncate_after(&mut self, last: Option<LogId>) -> io::Result<()> {
+        let from = last.map_or(0, |id| id.index + 1);
+        tracing::trace!(target: "vsd::raft_trace", from, "truncate");
+
         let mut batch = WriteBatch::default();
-        batch.delete_range(key(log_id.index).as_slice(), AFTER_ENTRIES);
-        self.write_synced(batch).await.map_err(unwritable)
+        batch.delete_range(key(from).as_slice(), AFTER_ENTRIES);
+        self.write_synced(batch).await.map_err(io::Error::other)
     }
 
     /// openraft asks for this as soon as an install has begun. Were the log purged before the
     /// install is durable, a crash between the two would leave a node with neither.
-    async fn purge(&mut self, log_id: LogId) -> Result<(), StorageError> {
+    async fn purge(&mut self, log_id: LogId) -> io::Result<()> {
         let state = self.0.state.clone();
         state
             .wait_until_installed(log_id.index)
             .await
-            .map_err(|error| unwritable(LogError::Install(error)))?;
+            .map_err(|error| io::Error::other(LogError::Install(error)))?;
         let flushed = tokio::task::spawn_blocking(move || state.flush_up_to(log_id.index)).await;
         flushed
-            .map_err(|error| storage_error(ErrorSubject::StateMachine, ErrorVerb::Write, error))?
-            .map_err(|error| unwritable(LogError::State(error)))?;
+            .map_err(io::Error::other)?
+            .map_err(|error| io::Error::other(LogError::State(error)))?;
 
-        let CommittedLeaderId { term, node_id: leader } = log_id.leader_id;
+        let LeaderId { term, node_id: leader } = log_id.leader_id;
         tracing::trace!(target: "vsd::raft_trace", term, leader, index = log_id.index, "purge");
         let mut batch = WriteBatch::default();
         batch.put(PURGED, codec::encode(&log_id));
         batch.delete_range(key(0).as_slice(), key(log_id.index.saturating_add(1)).as_slice());
         // a purge that a crash undoes is done again
-        self.write(batch).map_err(unwritable)
+        self.write(batch).map_err(io::Error::other)
     }
 }

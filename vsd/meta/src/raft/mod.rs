@@ -20,6 +20,7 @@ pub(crate) mod read_index;
 pub mod rebuild;
 pub mod rollback;
 pub mod snapshot_file;
+pub(crate) mod snapshot_transfer;
 pub(crate) mod snapshots;
 pub mod staged;
 pub(crate) mod state;

@@ -3,17 +3,21 @@
 use std::time::Duration;
 
 use openraft::{
-    BasicNode, RaftNetwork, RaftNetworkFactory,
-    error::{
-        InstallSnapshotError, NetworkError, RPCError, RaftError, RemoteError, Timeout, Unreachable,
+    BasicNode, OptionalSend, RaftNetworkFactory, RaftNetworkV2, StorageError,
+    errors::{
+        ErrorSource, NetworkError, RPCError, ReplicationClosed, StreamingError, Timeout,
+        Unreachable,
     },
     network::{Backoff, RPCOption},
     raft::{
-        AppendEntriesRequest, AppendEntriesResponse, InstallSnapshotRequest,
-        InstallSnapshotResponse, VoteRequest, VoteResponse,
+        AppendEntriesRequest, AppendError, AppendResult, SnapshotResponse, VoteRequest,
+        VoteResponse,
     },
 };
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde::{
+    Deserialize, Serialize,
+    de::{DeserializeOwned, IgnoredAny},
+};
 use vs_core::{codec, id::NodeId};
 use vs_wire::v1;
 use vsd_base::steps;
@@ -21,21 +25,29 @@ use vsd_base::steps;
 use super::{
     peers::{PeerError, Peers},
     rollback::RollbackGuard,
-    types::{RaftId, SnapshotMeta, TypeConfig, Vote},
+    snapshot_transfer::{OutgoingSnapshot, PieceRefusal, PieceReply, SnapshotPiece},
+    types::{RaftId, Snapshot, TypeConfig, Vote},
 };
 
 /// How long to wait before an unreachable node is tried again.
 const BACKOFF: Duration = Duration::from_millis(200);
 
-/// One part of a snapshot, as it is sent to a follower.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct SnapshotPiece {
-    pub(crate) vote: Vote,
-    pub(crate) meta: SnapshotMeta,
-    pub(crate) offset: u64,
-    #[serde(with = "serde_bytes")]
-    pub(crate) data: Vec<u8>,
-    pub(crate) done: bool,
+/// A follower's response to entries.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) enum AppendReply {
+    Success,
+    Conflict,
+    HigherVote(Vote),
+}
+
+impl From<AppendResult<TypeConfig>> for AppendReply {
+    fn from(result: AppendResult<TypeConfig>) -> Self {
+        match result {
+            Ok(_) => Self::Success,
+            Err(AppendError::Conflict { .. }) => Self::Conflict,
+            Err(AppendError::HigherVote(vote)) => Self::HigherVote(vote),
+        }
+    }
 }
 
 /// Makes the connections to other nodes.
@@ -51,8 +63,7 @@ pub(crate) struct Network {
     target: NodeId,
 }
 
-type RpcFailure<E = RaftError<RaftId>> = RPCError<RaftId, BasicNode, E>;
-type InstallFailure = RpcFailure<RaftError<RaftId, InstallSnapshotError>>;
+type RpcFailure = RPCError<TypeConfig>;
 
 impl RaftNetworkFactory<TypeConfig> for NetworkFactory {
     type Network = Network;
@@ -68,7 +79,7 @@ impl RaftNetworkFactory<TypeConfig> for NetworkFactory {
 }
 
 impl Network {
-    fn failed<E: std::error::Error>(&self, error: PeerError, option: &RPCOption) -> RpcFailure<E> {
+    fn failed(&self, error: PeerError, option: &RPCOption) -> RpcFailure {
         match error {
             PeerError::Timeout(_) => RPCError::Timeout(Timeout {
                 action: openraft::RPCTypes::AppendEntries,
@@ -80,17 +91,56 @@ impl Network {
         }
     }
 
-    #[allow(clippy::result_large_err, reason = "openraft's type")]
-    fn decode_reply<T: DeserializeOwned, E: std::error::Error + DeserializeOwned>(
+    /// Sends a snapshot piece by piece. A piece that gets no response is sent again.
+    async fn send_snapshot(
         &self,
-        kept: &v1::Kept,
-    ) -> Result<T, RpcFailure<E>> {
-        let decoded: Result<Result<T, E>, _> = codec::decode(&kept.kept);
-        match decoded {
-            Ok(Ok(answer)) => Ok(answer),
-            Ok(Err(error)) => Err(RPCError::RemoteError(RemoteError::new(self.target.0, error))),
-            Err(error) => Err(RPCError::Network(NetworkError::new(&error))),
+        vote: Vote,
+        snapshot: Snapshot,
+        option: &RPCOption,
+    ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
+        let unreadable = |error| StorageError::read_snapshot(None, ErrorSource::from_error(&error));
+        let mut outgoing = OutgoingSnapshot::new(vote, snapshot);
+        let mut offset = 0;
+        loop {
+            let piece = outgoing.piece_at(offset).await.map_err(unreadable)?;
+            match self.send_piece(&piece, option).await {
+                Some(Ok(reply)) if piece.done || reply.vote > vote => {
+                    return Ok(SnapshotResponse::new(reply.vote));
+                }
+                Some(Ok(_)) => offset += piece.data.len() as u64,
+                Some(Err(PieceRefusal::Refused(_))) => offset = 0,
+                None => tokio::time::sleep(BACKOFF).await,
+            }
         }
+    }
+
+    async fn send_piece(
+        &self,
+        piece: &SnapshotPiece,
+        option: &RPCOption,
+    ) -> Option<Result<PieceReply, PieceRefusal>> {
+        self.guard.verify_peer(self.target).await.ok()?;
+
+        let (quorum_ms, settled) = self.peers.leader_status();
+        let message = v1::Kept { quorum_ms, settled, ..encode_message(piece) };
+        let asked = self.peers.call_bulk(
+            self.target,
+            option.hard_ttl(),
+            message,
+            |mut to, request| async move { to.install_snapshot(request).await },
+        );
+
+        let answer = asked.await.ok()?;
+        self.peers.record_answer(self.target);
+        codec::decode(&answer.kept).ok()
+    }
+}
+
+fn decode_reply<T: DeserializeOwned>(kept: &v1::Kept) -> Result<T, RpcFailure> {
+    match codec::decode::<Result<T, IgnoredAny>>(&kept.kept) {
+        Ok(Ok(answer)) => Ok(answer),
+        Ok(Err(_)) => Err(Unreachable::from_string("Raft has stopped on that node").into()),
+        Err(error) => Err(NetworkError::new(&error).into()),
     }
 }
 
@@ -98,12 +148,14 @@ fn encode_message(message: &impl Serialize) -> v1::Kept {
     v1::Kept { kept: codec::encode(message).into(), ..v1::Kept::default() }
 }
 
-impl RaftNetwork<TypeConfig> for Network {
+impl RaftNetworkV2<TypeConfig> for Network {
+    type SnapshotData = tokio::fs::File;
+
     async fn append_entries(
         &mut self,
         request: AppendEntriesRequest<TypeConfig>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<RaftId>, RpcFailure> {
+    ) -> Result<AppendResult<TypeConfig>, RpcFailure> {
         self.guard.verify_peer(self.target).await.map_err(|error| self.failed(error, &option))?;
 
         let (quorum_ms, settled) = self.peers.leader_status();
@@ -123,48 +175,45 @@ impl RaftNetwork<TypeConfig> for Network {
             |mut to, request| async move { to.append(request).await },
         );
         let answer = asked.await.map_err(|error| self.failed(error, &option))?;
-        let answer = self.decode_reply(&answer)?;
+        let answer = decode_reply(&answer)?;
 
-        if matches!(answer, AppendEntriesResponse::Success) {
+        if matches!(answer, AppendReply::Success) {
             steps::record("ack", step);
         }
-        if !matches!(answer, AppendEntriesResponse::HigherVote(_)) {
+        if !matches!(answer, AppendReply::HigherVote(_)) {
             self.peers.record_answer(self.target);
         }
-        Ok(answer)
+
+        match (answer, request.prev_log_id) {
+            (AppendReply::Success, _) => Ok(Ok(request.last_log_id())),
+            (AppendReply::HigherVote(vote), _) => Ok(Err(AppendError::HigherVote(vote))),
+            (AppendReply::Conflict, Some(log_id)) => {
+                Ok(Err(AppendError::Conflict { log_id, hint: None }))
+            }
+            (AppendReply::Conflict, None) => {
+                Err(NetworkError::from_string("a conflict before the first entry").into())
+            }
+        }
     }
 
-    async fn install_snapshot(
+    async fn full_snapshot(
         &mut self,
-        request: InstallSnapshotRequest<TypeConfig>,
+        vote: Vote,
+        snapshot: Snapshot,
+        cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         option: RPCOption,
-    ) -> Result<InstallSnapshotResponse<RaftId>, InstallFailure> {
-        self.guard.verify_peer(self.target).await.map_err(|error| self.failed(error, &option))?;
-
-        let InstallSnapshotRequest { vote, meta, offset, data, done } = request;
-        let (quorum_ms, settled) = self.peers.leader_status();
-        let piece = v1::Kept {
-            quorum_ms,
-            settled,
-            ..encode_message(&SnapshotPiece { vote, meta, offset, data, done })
-        };
-
-        let asked = self.peers.call_bulk(
-            self.target,
-            option.hard_ttl(),
-            piece,
-            |mut to, request| async move { to.install_snapshot(request).await },
-        );
-        let answer = asked.await.map_err(|error| self.failed(error, &option))?;
-        self.peers.record_answer(self.target);
-        self.decode_reply(&answer)
+    ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
+        tokio::select! {
+            closed = cancel => Err(closed.into()),
+            sent = self.send_snapshot(vote, snapshot, &option) => sent,
+        }
     }
 
     async fn vote(
         &mut self,
-        request: VoteRequest<RaftId>,
+        request: VoteRequest<TypeConfig>,
         option: RPCOption,
-    ) -> Result<VoteResponse<RaftId>, RpcFailure> {
+    ) -> Result<VoteResponse<TypeConfig>, RpcFailure> {
         let asked = self.peers.call(
             self.target,
             option.hard_ttl(),
@@ -172,7 +221,7 @@ impl RaftNetwork<TypeConfig> for Network {
             |mut to, request| async move { to.vote(request).await },
         );
         let answer = asked.await.map_err(|error| self.failed(error, &option))?;
-        let answer: VoteResponse<RaftId> = self.decode_reply(&answer)?;
+        let answer: VoteResponse<TypeConfig> = decode_reply(&answer)?;
 
         steps::record("vote", || {
             let verdict = if answer.vote_granted { "granted" } else { "refused" };
@@ -186,7 +235,7 @@ impl RaftNetwork<TypeConfig> for Network {
         Ok(answer)
     }
 
-    fn backoff(&self) -> Backoff {
-        Backoff::new(std::iter::repeat(BACKOFF))
+    fn backoff(&self) -> Option<Backoff> {
+        Some(Backoff::new(std::iter::repeat(BACKOFF)))
     }
 }

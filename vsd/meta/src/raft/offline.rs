@@ -39,7 +39,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use openraft::{BasicNode, CommittedLeaderId, EntryPayload};
+use openraft::{BasicNode, EntryPayload};
 use uuid::Uuid;
 use vs_core::{
     id::{AssetId, ClusterId, NodeId},
@@ -59,7 +59,7 @@ use super::{
     generation::{self, BATCH_ENTRIES, CHECKPOINT, Generation, OfflineState, Pointer, StateError},
     log::{OfflineLog, write_vote},
     snapshot_file::{self, Header, SnapshotInfo},
-    types::{LogEntry, LogId, Membership, RaftId, Vote},
+    types::{LeaderId, LogEntry, LogId, Membership, RaftId, Vote},
 };
 
 /// The metadata of a stopped node in figures.
@@ -342,9 +342,9 @@ fn create_incarnation(
             .ok_or_else(|| TableError::Read(format!("{node} is not a member of the cluster")))?;
         let addr = known.spec.addr;
 
-        let at = LogId::new(CommittedLeaderId::new(term, node.0), index);
+        let at = LogId::new(LeaderId { term, node_id: node.0 }, index);
         let nodes = BTreeMap::from([(node.0, BasicNode::new(addr))]);
-        let alone = openraft::Membership::new(vec![BTreeSet::from([node.0])], nodes);
+        let alone = openraft::Membership::from(nodes);
         Ok((at, Membership::new(Some(at), alone), (at, incarnation, node)))
     })
 }

@@ -28,8 +28,8 @@ use super::{
     leadership::{CurrentLeader, Leadership},
     peers::{PeerError, Peers},
     quorum,
-    state::StateStore,
-    types::{MetaError, Raft},
+    state::{Raft, StateStore},
+    types::MetaError,
 };
 
 /// How long a proposal may take before its outcome counts as unknown.

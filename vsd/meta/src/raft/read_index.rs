@@ -7,7 +7,10 @@
 
 use std::time::Duration;
 
-use openraft::error::{CheckIsLeaderError, RaftError};
+use openraft::{
+    LinearizerOption, ReadPolicy,
+    errors::{LinearizableReadError, RaftError},
+};
 use tokio::{
     sync::{mpsc, oneshot, watch},
     time::Instant,
@@ -22,7 +25,8 @@ use super::{
     leadership::{CurrentLeader, Leadership},
     peers::{PeerError, Peers},
     quorum,
-    types::{MetaError, Raft},
+    state::Raft,
+    types::MetaError,
 };
 
 /// Readers that may wait.
@@ -121,12 +125,13 @@ impl ReadIndexWorker {
     }
 
     async fn local_read_index(&self) -> Result<u64, MetaError> {
-        match self.raft.get_read_log_id().await {
-            Ok((read, _)) => Ok(read.map_or(0, |id| id.index)),
-            Err(RaftError::APIError(CheckIsLeaderError::ForwardToLeader(to))) => {
+        let round = LinearizerOption::from(ReadPolicy::ReadIndex).with_wait_timeout(ROUND_TIMEOUT);
+        match self.raft.get_read_log_id(round).await {
+            Ok((read, _)) => Ok(read.log_id().index),
+            Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(to))) => {
                 Err(MetaError::NotLeader { leader: to.leader_id.map(NodeId) })
             }
-            Err(RaftError::APIError(CheckIsLeaderError::QuorumNotEnough(_))) => {
+            Err(RaftError::APIError(LinearizableReadError::QuorumNotEnough(_))) => {
                 Err(MetaError::NotLeader { leader: None })
             }
             Err(RaftError::Fatal(fatal)) => Err(MetaError::stopped(fatal)),

@@ -199,7 +199,7 @@ impl RollbackGuard {
 
         let earlier = self.0.log.unverified_peers().map_err(|error| self.damaged(&error))?;
         let mut unverified = BTreeMap::new();
-        for peer in history.members.learner_ids().map(NodeId) {
+        for peer in history.members.non_write_voter_ids().map(NodeId) {
             unverified.insert(peer, earlier.get(&peer).copied().unwrap_or(history.last.index));
         }
         self.change_unverified(|peers| peers.clone_from(&unverified))?;

@@ -26,9 +26,10 @@ use std::{
     time::Duration,
 };
 
+use futures::{Stream, StreamExt, TryStreamExt};
 use openraft::{
-    EntryPayload, ErrorSubject, ErrorVerb, OptionalSend, RaftSnapshotBuilder,
-    storage::RaftStateMachine,
+    EntryPayload, OptionalSend, RaftSnapshotBuilder,
+    storage::{EntryResponder, RaftStateMachine},
 };
 use tokio::sync::watch;
 use vs_core::{
@@ -50,10 +51,7 @@ use super::{
         remove_dir_if_exists, remove_others, trace, write_pointer,
     },
     snapshots::{SnapshotError, SnapshotStore},
-    types::{
-        LogEntry, LogId, Membership, Snapshot, SnapshotMeta, StorageError, TypeConfig,
-        storage_error,
-    },
+    types::{LogEntry, LogId, Membership, Snapshot, SnapshotMeta, TypeConfig},
 };
 
 /// How many states right after a marked entry are kept.
@@ -62,6 +60,8 @@ const MARKS_MAX: usize = 4;
 const LOG_ROOM_BYTES: u64 = 1 << 20;
 /// The wait before a snapshot that failed is tried again: the first, and the longest.
 const BACKOFF: Backoff = Backoff { first: Duration::from_secs(1), max: Duration::from_secs(60) };
+
+pub(crate) type Raft = openraft::Raft<TypeConfig, StateStore>;
 
 /// The state machine store. Clones share it.
 #[derive(Clone)]
@@ -160,6 +160,12 @@ impl StateStore {
             _ = applied.wait_for(|applied| *applied >= index) => Ok(()),
             _ = broken.wait_for(|broken| *broken) => Err(NotInstalled),
         }
+    }
+
+    /// Returns an empty file for a leader's snapshot to arrive in.
+    pub(crate) fn begin_receiving_snapshot(&self) -> Result<tokio::fs::File, SnapshotError> {
+        self.0.is_receiving.store(true, Ordering::SeqCst);
+        self.0.snapshots.create_incoming().map(tokio::fs::File::from_std)
     }
 
     /// A receiver of the index of the last entry applied.
@@ -349,16 +355,12 @@ impl StateStore {
         }
 
         let (meta, file) = self.0.snapshots.current()?.ok_or(SnapshotError::Gone)?;
-        Ok(Snapshot { meta, snapshot: Box::new(tokio::fs::File::from_std(file)) })
+        Ok(Snapshot { meta, snapshot: tokio::fs::File::from_std(file) })
     }
 }
 
 fn is_mark(entry: &LogEntry) -> bool {
     matches!(&entry.payload, EntryPayload::Normal(command) if command.command == Command::Mark)
-}
-
-fn failed(subject: ErrorSubject<u64>, verb: ErrorVerb) -> impl FnOnce(StateError) -> StorageError {
-    move |error| storage_error(subject, verb, error)
 }
 
 /// Runs slow work off the threads that serve tasks.
@@ -372,32 +374,33 @@ async fn blocking<T: Send + 'static>(
 }
 
 impl RaftStateMachine<TypeConfig> for StateStore {
+    type SnapshotData = tokio::fs::File;
     type SnapshotBuilder = Self;
 
-    async fn applied_state(&mut self) -> Result<(Option<LogId>, Membership), StorageError> {
+    async fn applied_state(&mut self) -> io::Result<(Option<LogId>, Membership)> {
         let generation = self.generation();
         let state =
             generation.applied().and_then(|applied| Ok((applied, generation.membership()?)));
-        state.map_err(failed(ErrorSubject::StateMachine, ErrorVerb::Read))
+        state.map_err(io::Error::other)
     }
 
-    async fn apply<I>(&mut self, entries: I) -> Result<Vec<Response>, StorageError>
+    async fn apply<S>(&mut self, entries: S) -> io::Result<()>
     where
-        I: IntoIterator<Item = LogEntry> + OptionalSend,
-        I::IntoIter: OptionalSend,
+        S: Stream<Item = io::Result<EntryResponder<TypeConfig>>> + Unpin + OptionalSend,
     {
-        let mut answers = Vec::new();
-        let mut entries = entries.into_iter();
+        let mut entries = entries.fuse();
         loop {
             let mut batch = Vec::new();
+            let mut responders = Vec::new();
             // a mark ends its batch, so that the state right after it can be kept
             while batch.len() < BATCH_ENTRIES && !batch.last().is_some_and(is_mark) {
-                let Some(entry) = entries.next() else { break };
+                let Some((entry, responder)) = entries.try_next().await? else { break };
                 batch.push(entry);
+                responders.push(responder);
             }
 
             if batch.is_empty() {
-                return Ok(answers);
+                return Ok(());
             }
 
             // A sync must not hold up the tasks that send heartbeats.
@@ -410,7 +413,13 @@ impl RaftStateMachine<TypeConfig> for StateStore {
             if answered.is_err() {
                 self.0.broken.send_replace(true);
             }
-            answers.extend(answered.map_err(failed(ErrorSubject::StateMachine, ErrorVerb::Write))?);
+
+            let answers = answered.map_err(io::Error::other)?;
+            for (responder, answer) in responders.into_iter().zip(answers) {
+                if let Some(responder) = responder {
+                    responder.send(answer);
+                }
+            }
         }
     }
 
@@ -418,18 +427,11 @@ impl RaftStateMachine<TypeConfig> for StateStore {
         self.clone()
     }
 
-    async fn begin_receiving_snapshot(&mut self) -> Result<Box<tokio::fs::File>, StorageError> {
-        self.0.is_receiving.store(true, Ordering::SeqCst);
-        let file = self.0.snapshots.create_incoming().map_err(StateError::from);
-        let file = file.map_err(failed(ErrorSubject::Snapshot(None), ErrorVerb::Write))?;
-        Ok(Box::new(tokio::fs::File::from_std(file)))
-    }
-
     async fn install_snapshot(
         &mut self,
         meta: &SnapshotMeta,
-        snapshot: Box<tokio::fs::File>,
-    ) -> Result<(), StorageError> {
+        snapshot: tokio::fs::File,
+    ) -> io::Result<()> {
         let mut file = snapshot.into_std().await;
         let installed = meta.clone();
         let done = blocking(self, move |store| store.install(&installed, &mut file)).await;
@@ -441,20 +443,20 @@ impl RaftStateMachine<TypeConfig> for StateStore {
             *broken = is_broken;
             has_changed
         });
-        done.map_err(failed(ErrorSubject::Snapshot(Some(meta.signature())), ErrorVerb::Write))
+        done.map_err(io::Error::other)
     }
 
-    async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot>, StorageError> {
-        let current = self.0.snapshots.current().map_err(StateError::from);
-        let current = current.map_err(failed(ErrorSubject::Snapshot(None), ErrorVerb::Read))?;
-        let snapshot =
-            |(meta, file)| Snapshot { meta, snapshot: Box::new(tokio::fs::File::from_std(file)) };
+    async fn get_current_snapshot(&mut self) -> io::Result<Option<Snapshot>> {
+        let current = self.0.snapshots.current().map_err(io::Error::other)?;
+        let snapshot = |(meta, file)| Snapshot { meta, snapshot: tokio::fs::File::from_std(file) };
         Ok(current.map(snapshot))
     }
 }
 
 impl RaftSnapshotBuilder<TypeConfig> for StateStore {
-    async fn build_snapshot(&mut self) -> Result<Snapshot, StorageError> {
+    type SnapshotData = tokio::fs::File;
+
+    async fn build_snapshot(&mut self) -> io::Result<Snapshot> {
         // an error would stop Raft, and without a snapshot the log only grows longer
         let mut delay = BACKOFF.first;
         loop {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use openraft::{AnyError, BasicNode, ErrorSubject, ErrorVerb, StorageIOError};
+use openraft::{BasicNode, type_config::alias};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
@@ -16,36 +16,25 @@ use vsd_core_state::meta::{
 pub(crate) type RaftId = u64;
 
 openraft::declare_raft_types!(
-    /// Commands in, responses out, snapshots as files.
+    /// Commands in, responses out.
     pub(crate) TypeConfig:
         D = CommandEntry,
         R = Response,
         NodeId = RaftId,
         Node = BasicNode,
-        SnapshotData = tokio::fs::File,
 );
 
-pub(crate) type LogEntry = openraft::Entry<TypeConfig>;
-pub(crate) type LogId = openraft::LogId<RaftId>;
-pub(crate) type Membership = openraft::StoredMembership<RaftId, BasicNode>;
-pub(crate) type SnapshotMeta = openraft::SnapshotMeta<RaftId, BasicNode>;
-pub(crate) type Snapshot = openraft::Snapshot<TypeConfig>;
-pub(crate) type StorageError = openraft::StorageError<RaftId>;
-pub(crate) type Raft = openraft::Raft<TypeConfig>;
-pub(crate) type Vote = openraft::Vote<RaftId>;
+pub(crate) type LeaderId = openraft::impls::leader_id_adv::LeaderId<u64, RaftId>;
+pub(crate) type LogEntry = alias::EntryOf<TypeConfig>;
+pub(crate) type LogId = openraft::LogId<LeaderId>;
+pub(crate) type Membership = alias::StoredMembershipOf<TypeConfig>;
+pub(crate) type SnapshotMeta = alias::SnapshotMetaOf<TypeConfig>;
+pub(crate) type Snapshot = alias::SnapshotOf<TypeConfig, tokio::fs::File>;
+pub(crate) type Vote = alias::VoteOf<TypeConfig>;
 
 /// The term and the leader of an entry.
 pub(crate) fn leader_term(id: &LogId) -> LeaderTerm {
     LeaderTerm::new(id.leader_id.term, NodeId(id.leader_id.node_id))
-}
-
-/// An error that stops Raft on this node: its data can no longer be relied on.
-pub(crate) fn storage_error(
-    subject: ErrorSubject<RaftId>,
-    verb: ErrorVerb,
-    why: impl std::error::Error + 'static,
-) -> StorageError {
-    StorageIOError::new(subject, verb, AnyError::new(&why)).into()
 }
 
 /// Why a proposal or a read failed.

@@ -394,7 +394,7 @@ impl Meta {
     /// Why Raft stopped, if it did.
     pub fn fatal_error(&self) -> Option<String> {
         // A task that panics reports nothing, and only closes its channel.
-        let has_ended = self.inner.leadership.watch().has_changed().is_err();
+        let has_ended = self.inner.leadership.has_ended();
         match self.inner.leadership.metrics().running_state {
             Ok(()) => has_ended.then(|| "its Raft task has panicked".to_owned()),
             Err(fatal) => Some(fatal.to_string()),

@@ -11,8 +11,8 @@ use crate::raft::{
     clock::{DueTick, LeaderClock},
     log::RaftLog,
     propose::Proposals,
-    state::StateStore,
-    types::{MetaError, Raft},
+    state::{Raft, StateStore},
+    types::MetaError,
 };
 
 const STEP: Command = Command::Housekeep { limit: 200 };

@@ -40,8 +40,8 @@ use crate::raft::{
     leadership::{CurrentLeader, Leadership},
     peers::Peers,
     propose::Proposals,
-    state::StateStore,
-    types::{MetaError, Raft},
+    state::{Raft, StateStore},
+    types::MetaError,
 };
 
 /// A failure that lasts is logged again after this time.
@@ -180,7 +180,7 @@ impl LeaderTasks {
         let metrics = self.leadership.metrics();
         let membership = metrics.membership_config.membership();
         let voters: BTreeSet<_> = membership.voter_ids().map(NodeId).collect();
-        let learners: BTreeSet<_> = membership.learner_ids().map(NodeId).collect();
+        let learners: BTreeSet<_> = membership.non_write_voter_ids().map(NodeId).collect();
         let matched = metrics.replication.clone().unwrap_or_default();
         let last = metrics.last_log_index.unwrap_or(0);
         let records = self.state.read().view().all_nodes()?;

@@ -44,8 +44,9 @@ use crate::{
         read_index::{ReadBarrier, ReadIndexWorker},
         rebuild::rebuild_state_if_damaged,
         rollback::{DiskEvidence, RollbackGuard},
-        state::StateStore,
-        types::{MetaError, Raft},
+        snapshot_transfer::SnapshotReceiver,
+        state::{Raft, StateStore},
+        types::MetaError,
     },
     sealing::SealingKeys,
     tls::node::NodeTls,
@@ -60,9 +61,8 @@ const APPEND_TIMEOUT_MS: u64 = 10_000;
 /// votes for no other: openraft's election timeouts, in percent of ours. [`Elections`] decides when
 /// an election starts.
 const VOTE_TIMEOUT_PERCENT: u64 = 63;
-/// How much of a snapshot is sent at once, and how long that may take: 9 kB/s is enough.
-const SNAPSHOT_PART_BYTES: u64 = 256 << 10;
-const SNAPSHOT_PART_MS: u64 = 30_000;
+/// How long a piece of a snapshot may take: 9 kB/s is enough.
+const SNAPSHOT_PIECE_MS: u64 = 30_000;
 
 /// How to open the metadata of a node.
 #[derive(Clone, Debug)]
@@ -116,6 +116,7 @@ pub(crate) struct MetaNode {
     pub(crate) leadership: Leadership,
     pub(crate) elections: Elections,
     pub(crate) read_barrier: ReadBarrier,
+    pub(crate) snapshot_receiver: SnapshotReceiver,
     pub(crate) proposals: Proposals,
     pub(crate) monitor: ClusterMonitor,
     pub(crate) layouts: LayoutCache,
@@ -173,7 +174,12 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
     checked.map_err(|failure| OpenError::Guard(Box::new(failure)))?;
 
     let network = NetworkFactory { peers: peers.clone(), guard: guard.clone() };
-    let config = Arc::new(raft_config(options.snapshot_entries, options.election_timeout));
+    let history = guard.history().map_err(|error| OpenError::damaged(&options.dir, error))?;
+    let config = Arc::new(Config {
+        // Among several voters, a restarted leader has to win a pre-vote, or it would depose its successor.
+        enable_leader_restore: Some(history.is_sole_voter(node)),
+        ..raft_config(options.snapshot_entries, options.election_timeout)
+    });
     let raft = Raft::new(node.0, config, network, log.clone(), state.clone());
     let raft = raft.await.map_err(|error| OpenError::damaged(&options.dir, error))?;
 
@@ -216,6 +222,7 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
 
     let inner = Arc::new(MetaNode {
         node,
+        snapshot_receiver: SnapshotReceiver::new(raft.clone(), state.clone()),
         raft,
         log,
         state,
@@ -451,11 +458,12 @@ pub(crate) fn raft_config(snapshot_entries: u64, election_timeout: Duration) -> 
         election_timeout_min: vote_timeout_ms,
         election_timeout_max: vote_timeout_ms + 1,
         enable_elect: false,
-        install_snapshot_timeout: SNAPSHOT_PART_MS,
-        snapshot_max_chunk_size: SNAPSHOT_PART_BYTES,
+        install_snapshot_timeout: SNAPSHOT_PIECE_MS,
         snapshot_policy: SnapshotPolicy::LogsSinceLast(snapshot_entries),
         max_in_snapshot_log_to_keep: snapshot_entries / 4,
         replication_lag_threshold: snapshot_entries.saturating_mul(2),
+        // A follower whose old image was put back catches up.
+        allow_log_reversion: Some(true),
         ..Config::default()
     }
 }

@@ -6,7 +6,7 @@ use hyper_util::{
     rt::{TokioExecutor, TokioIo, TokioTimer},
     service::TowerToHyperService,
 };
-use openraft::raft::{AppendEntriesRequest, InstallSnapshotRequest, VoteRequest, VoteResponse};
+use openraft::raft::{AppendEntriesRequest, VoteRequest, VoteResponse};
 use serde::Serialize;
 use tokio::{io::AsyncReadExt, net::TcpStream, runtime::Handle, time::timeout};
 use tonic::{Request, Response, Status};
@@ -27,11 +27,12 @@ use crate::{
     raft::{
         history::{position_of, position_to_wire},
         leadership::CurrentLeader,
-        network::SnapshotPiece,
+        network::AppendReply,
         peers::TLS_PREFACE,
         propose::{ForwardedCommand, ProposeReply},
         quorum::raft_state_name,
-        types::{MetaError, RaftId, TypeConfig},
+        snapshot_transfer::SnapshotPiece,
+        types::{MetaError, TypeConfig},
     },
     sealing::KeyBytes,
     tls::node::Transport,
@@ -180,7 +181,7 @@ fn status(error: MetaError) -> Status {
 impl peer_server::Peer for PeerService {
     async fn vote(&self, request: Request<v1::Kept>) -> Result<Response<v1::Kept>, Status> {
         let (message, _) = self.verify_caller(request)?;
-        let vote: VoteRequest<RaftId> = decode_message(&message.kept)?;
+        let vote: VoteRequest<TypeConfig> = decode_message(&message.kept)?;
         let answer = self.0.raft.vote(vote).await;
         if matches!(&answer, Ok(VoteResponse { vote_granted: true, .. })) {
             self.0.leadership.record_vote();
@@ -197,7 +198,7 @@ impl peer_server::Peer for PeerService {
             let committed = if message.settled { append.leader_commit } else { None };
             self.0.leadership.record_leader_contact(message.quorum_ms, committed, self.0.applied());
         }
-        Ok(encode_reply(&self.0.raft.append_entries(append).await))
+        Ok(encode_reply(&self.0.raft.append_entries(append).await.map(AppendReply::from)))
     }
 
     async fn install_snapshot(
@@ -205,12 +206,12 @@ impl peer_server::Peer for PeerService {
         request: Request<v1::Kept>,
     ) -> Result<Response<v1::Kept>, Status> {
         let (message, _) = self.verify_caller(request)?;
-        let SnapshotPiece { vote, meta, offset, data, done } = decode_message(&message.kept)?;
+        let piece: SnapshotPiece = decode_message(&message.kept)?;
 
         // An install that finds the disk full stops Raft. Besides this part, it needs room to copy
         // the file and to unpack it.
-        let part_bytes = data.len() as u64;
-        let received_bytes = offset.saturating_add(part_bytes);
+        let part_bytes = piece.data.len() as u64;
+        let received_bytes = piece.offset.saturating_add(part_bytes);
         let needed_bytes = part_bytes.saturating_add(received_bytes.saturating_mul(2));
         if !self.0.state.has_room(needed_bytes) {
             return Err(status_from_failure(&Failure::new(
@@ -219,8 +220,7 @@ impl peer_server::Peer for PeerService {
             )));
         }
 
-        let request = InstallSnapshotRequest { vote, meta, offset, data, done };
-        let answer = self.0.raft.install_snapshot(request).await;
+        let answer = self.0.snapshot_receiver.receive(piece).await.map_err(status)?;
         if answer.is_ok() {
             self.0.leadership.record_leader_contact(message.quorum_ms, None, 0);
         }

@@ -70,8 +70,10 @@ async fn close(meta: Meta) {
 
 /// Makes a snapshot of everything applied so far, and purges the log behind it.
 async fn snapshot(meta: &Meta) {
+    use openraft::rt::WatchReceiver;
+
     let mut metrics = meta.inner.raft.metrics();
-    let target = metrics.borrow().last_applied.map(|id| id.index);
+    let target = metrics.borrow_watched().last_applied.map(|id| id.index);
     while metrics.borrow_and_update().snapshot.map(|id| id.index) < target {
         meta.inner.raft.trigger().snapshot().await.expect("running");
         // a snapshot already in progress may be older than the target

@@ -3,22 +3,24 @@
 use std::{fs, path::PathBuf};
 
 use openraft::{
-    CommittedLeaderId, Entry, EntryPayload, LogId, RaftSnapshotBuilder,
+    Entry, EntryPayload, LogId, RaftSnapshotBuilder, StorageError,
     storage::RaftStateMachine,
-    testing::{StoreBuilder, Suite},
+    testing::log::{StoreBuilder, Suite},
 };
 
 use super::*;
 use crate::raft::{
     log::RaftLog,
     state::StateStore,
-    types::{self, StorageError},
+    types::{self, LeaderId},
 };
 
 struct Builder;
 
 impl StoreBuilder<types::TypeConfig, RaftLog, StateStore, tempfile::TempDir> for Builder {
-    async fn build(&self) -> Result<(tempfile::TempDir, RaftLog, StateStore), StorageError> {
+    async fn build(
+        &self,
+    ) -> Result<(tempfile::TempDir, RaftLog, StateStore), StorageError<types::TypeConfig>> {
         let dir = tempfile::tempdir().expect("a folder");
         let state = StateStore::open(&dir.path().join("state")).expect("opened");
         let log = RaftLog::open(&dir.path().join("raft"), state.clone()).expect("opened");
@@ -26,9 +28,9 @@ impl StoreBuilder<types::TypeConfig, RaftLog, StateStore, tempfile::TempDir> for
     }
 }
 
-#[test]
-fn stores_pass_the_openraft_suite() {
-    Suite::test_all(Builder).expect("conforms");
+#[tokio::test]
+async fn stores_pass_the_openraft_suite() {
+    Suite::test_all(Builder).await.expect("conforms");
 }
 
 /// Fills a log without purging, and closes it.
@@ -162,7 +164,7 @@ async fn a_state_that_ends_before_the_log_begins_is_refused() {
 /// A state after `count` entries.
 async fn state_after(dir: &Path, count: u64) -> StateStore {
     let mut state = StateStore::open(dir).expect("opened");
-    let id = |index| LogId::new(CommittedLeaderId::new(1, 1), index);
+    let id = |index| LogId::new(LeaderId { term: 1, node_id: 1 }, index);
     let entry = |(index, command)| Entry {
         log_id: id(index),
         payload: EntryPayload::Normal(vsd_core_state::meta::CommandEntry {
@@ -173,7 +175,8 @@ async fn state_after(dir: &Path, count: u64) -> StateStore {
     };
     let OpenMode::Bootstrap(first) = options(dir).mode else { unreachable!() };
     let commands = std::iter::once(*first).chain((1..count).map(upload_begin));
-    state.apply((0..).zip(commands).map(entry).collect::<Vec<_>>()).await.expect("applied");
+    let entries = (0..).zip(commands).map(|numbered| Ok((entry(numbered), None)));
+    state.apply(futures::stream::iter(entries.collect::<Vec<_>>())).await.expect("applied");
     state
 }
 
@@ -224,7 +227,7 @@ async fn a_damaged_snapshot_is_not_installed_and_changes_nothing() {
     let middle = bytes.len() / 2;
     bytes[middle] ^= 1;
     let mut state = state_after(ours.path(), 3).await;
-    let mut receiving = state.begin_receiving_snapshot().await.expect("begun");
+    let mut receiving = state.begin_receiving_snapshot().expect("begun");
     tokio::io::AsyncWriteExt::write_all(&mut receiving, &bytes).await.expect("written");
     state.install_snapshot(&snapshot.meta, receiving).await.expect_err("damaged");
     drop(state);

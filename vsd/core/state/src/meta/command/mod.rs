@@ -76,6 +76,13 @@ pub struct CommandEntry {
     pub command: Command,
 }
 
+/// Raft's own log messages show this. It leaves the command out, which may hold secrets.
+impl std::fmt::Display for CommandEntry {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "a command of {} ms", self.wall_ms)
+    }
+}
+
 /// A change of the metadata. Its serialized form is stored in the log.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Command {
