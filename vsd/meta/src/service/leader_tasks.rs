@@ -135,8 +135,8 @@ impl LeaderTasks {
         let grace_ms = self.state.read().view().setting(SettingName::RepairGrace)?;
         let members = self.members()?;
         let change = self
-            .next_learner()?
-            .map(MembershipChange::AddLearner)
+            .unfinished_change()
+            .or(self.next_learner()?.map(MembershipChange::AddLearner))
             .or_else(|| voters::next_membership_change(&members, grace_ms));
         let Some(change) = change else { return Ok(()) };
 
@@ -156,6 +156,13 @@ impl LeaderTasks {
             }
         };
         changed.map_err(MetaError::stopped)
+    }
+
+    /// The second step of a change of voters, if its leader was deposed or lost its lease after the first.
+    fn unfinished_change(&self) -> Option<MembershipChange> {
+        let members = self.leadership.metrics().membership_config;
+        let [_, wanted] = &members.membership().get_joint_config()[..] else { return None };
+        Some(MembershipChange::SetVoters(wanted.iter().copied().map(NodeId).collect()))
     }
 
     /// Whether a node has joined or rejoined in this incarnation of the cluster.

@@ -1,5 +1,8 @@
 //! Several nodes in one process, over real connections.
 
+use std::collections::BTreeMap;
+
+use openraft::{EntryPayload, Membership};
 use tokio::{net::TcpListener, task::JoinHandle};
 use vs_client::connect::Connector;
 use vs_core::state::NodeState;
@@ -329,4 +332,32 @@ async fn a_new_node_at_an_old_address_refuses_calls_for_the_old_one() {
     );
     propose_accepted(members[0].meta(), upload_begin(1)).await;
     assert_eq!(applied(new.meta()), 0, "nothing was sent to it");
+}
+
+/// With both sets of voters in force, the cluster would not survive the loss of node 1.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_change_of_voters_that_stopped_halfway_is_finished() {
+    let members = start_three().await;
+    let first = members[0].meta();
+    let stored = || metrics(first).membership_config;
+    let voter_sets = || stored().membership().get_joint_config().clone();
+    wait_until("the voters are settled", || voter_sets().len() == 1).await;
+
+    let all = voter_sets().remove(0);
+    let nodes: BTreeMap<_, _> = stored().nodes().map(|(id, node)| (*id, node.clone())).collect();
+    let halfway = Membership::new(vec![[1].into(), all.clone()], nodes).expect("it is valid");
+    let halfway_at = loop {
+        let leader = metrics(first).current_leader.map(NodeId).unwrap_or(NodeId(1));
+        let leader = members.iter().find(|member| member.node == leader).expect("it is a member");
+        let raft = &leader.meta().inner.raft;
+        match raft.append_membership(halfway.clone(), EntryPayload::Blank, []).await {
+            Ok(written) => break written.log_id,
+            Err(_) => tokio::time::sleep(Duration::from_millis(50)).await,
+        }
+    };
+
+    wait_until("the change is finished", || {
+        *stored().log_id() > Some(halfway_at) && voter_sets() == [all.clone()]
+    })
+    .await;
 }
