@@ -8,7 +8,7 @@
 use std::{collections::BTreeSet, time::Duration};
 
 use futures::future::join_all;
-use openraft::{ServerState, rt::WatchReceiver};
+use openraft::{ServerState, raft::TransferLeaderRequest, rt::WatchReceiver};
 use tokio::sync::watch;
 use vs_core::id::NodeId;
 use vs_wire::v1;
@@ -186,18 +186,21 @@ impl Elections {
     /// Becomes the leader at the request of the old one. Returns whether it did.
     pub(crate) async fn campaign_now(&self) -> Result<bool, MetaError> {
         let before = self.leadership.metrics().current_leader;
-
-        // The other nodes refuse the first attempt, since they have just heard the old leader. The second
-        // has to begin before their election timeouts end, or one of them could replace this node at once.
-        let first_timeout = self.leader_lease + LEASE_MARGIN;
-        let later_timeouts = std::iter::repeat(self.campaign_timeout);
-        for timeout in [first_timeout].into_iter().chain(later_timeouts).take(CAMPAIGN_ATTEMPTS) {
+        for attempt in 0..CAMPAIGN_ATTEMPTS {
             if self.leadership.is_resigning() {
                 return Ok(false);
             }
 
             self.leadership.reset_election_timer();
-            self.raft.trigger().elect(false).await.map_err(MetaError::stopped)?;
+            let timeout = if attempt == 0 {
+                self.campaign_as_successor().await?;
+                // If that fails, the second attempt has to begin after the old leader's lease, but before the
+                // election timeouts of the others end, or one of them could replace this node at once.
+                self.leader_lease + LEASE_MARGIN
+            } else {
+                self.raft.trigger().elect(false).await.map_err(MetaError::stopped)?;
+                self.campaign_timeout
+            };
 
             let until = tokio::time::Instant::now() + timeout;
             while tokio::time::Instant::now() < until {
@@ -209,6 +212,15 @@ impl Elections {
             }
         }
         Ok(false)
+    }
+
+    /// Starts an election that names the old leader, so that nobody waits for its lease to end.
+    async fn campaign_as_successor(&self) -> Result<(), MetaError> {
+        let old_leader = self.leadership.metrics().vote;
+        let request = TransferLeaderRequest::new(old_leader, self.leadership.node().0, None);
+
+        // A refusal means that the vote has changed meanwhile, which the caller sees in the metrics.
+        self.raft.handle_transfer_leader(request).await.map(drop).map_err(MetaError::stopped)
     }
 
     /// Transfers leadership to `to`, or to the voter whose log is furthest. Proposals wait
@@ -250,7 +262,7 @@ impl Elections {
     }
 
     async fn transfer_to(&self, target: NodeId) -> Result<(), MetaError> {
-        // A change of voters has a second entry, without which the target would lose the election.
+        // A change of voters may have a second entry, without which the target would lose the election.
         let began = tokio::time::Instant::now();
         while self.voters().len() > 1 && began.elapsed() < TRANSFER_TIMEOUT / 3 {
             tokio::time::sleep(POLL_INTERVAL).await;
