@@ -1,5 +1,4 @@
-//! Group commit. openraft syncs its log for each entry, so commands that arrive during a commit
-//! share the next entry.
+//! Group commit. Commands that arrive during a commit share the next entry, and so its sync.
 //!
 //! Invariants:
 //! - A command is answered only when its own entry is applied.
@@ -9,13 +8,14 @@ use std::time::Duration;
 
 use futures::{StreamExt, stream::BoxStream};
 use openraft::{
-    errors::{ClientWriteError, Fatal, ForwardReason},
+    errors::{ClientWriteError, Fatal},
     raft::{WriteOption, WriteResult},
 };
 use tokio::{
     sync::{OwnedSemaphorePermit, mpsc, oneshot},
     time::timeout,
 };
+use vs_core::id::NodeId;
 use vsd_base::system::wall_ms;
 use vsd_core_state::{
     meta::{Command, CommandEntry, table::Response},
@@ -34,8 +34,8 @@ const BATCH_BYTES_MAX: usize = 64 << 10;
 /// How long the next entry waits for a slow commit, or for one that never ends.
 const COMMIT_WAIT: Duration = Duration::from_millis(20);
 
-/// The response to a proposal. It is `None` if this node is no longer the leader: the entry may be
-/// in the log, and another leader may commit it.
+/// The response to a proposal. It is `None` if this node was deposed with the entry in its log, which
+/// another leader may still commit.
 pub(super) type Outcome = Result<Option<Response>, MetaError>;
 
 type Caller = (oneshot::Sender<Outcome>, OwnedSemaphorePermit);
@@ -147,13 +147,11 @@ async fn answer_in_order(mut results: BoxStream<'static, RaftResult>, groups: Ve
 fn outcome_of(result: RaftResult) -> Outcome {
     match result.map_err(MetaError::stopped)? {
         Ok(written) => Ok(Some(written.response)),
-        // No quorum has answered lately. The entry is not in the log, so it may be proposed again.
-        Err(ClientWriteError::ForwardToLeader(to)) if to.reason == ForwardReason::LeaseExpired => {
-            Err(MetaError::NotLeader { leader: None })
+        // The entry was refused before it entered the log, so it may be proposed again.
+        Err(ClientWriteError::ForwardToLeader(to)) => {
+            Err(MetaError::NotLeader { leader: to.leader_id.map(NodeId) })
         }
-        Err(ClientWriteError::ForwardToLeader(_) | ClientWriteError::LogEntryDiscarded(_)) => {
-            Ok(None)
-        }
+        Err(ClientWriteError::LogEntryDiscarded(_)) => Ok(None),
         Err(error) => Err(MetaError::stopped(error)),
     }
 }
