@@ -25,12 +25,14 @@ use vsd_base::steps;
 use super::{
     peers::{PeerError, Peers},
     rollback::RollbackGuard,
-    snapshot_transfer::{OutgoingSnapshot, PieceRefusal, PieceReply, SnapshotPiece},
+    snapshot_transfer::{OutgoingSnapshot, PieceReply, SnapshotPiece},
     types::{RaftId, Snapshot, TypeConfig, Vote},
 };
 
 /// How long to wait before an unreachable node is tried again.
 const BACKOFF: Duration = Duration::from_millis(200);
+/// How often a piece of a snapshot is sent before its transfer fails.
+const PIECE_ATTEMPTS: usize = 5;
 
 /// A follower's response to entries.
 #[derive(Debug, Serialize, Deserialize)]
@@ -91,7 +93,7 @@ impl Network {
         }
     }
 
-    /// Sends a snapshot piece by piece. A piece that gets no response is sent again.
+    /// Sends a snapshot piece by piece. After a failure, openraft begins again with the newest one.
     async fn send_snapshot(
         &self,
         vote: Vote,
@@ -103,23 +105,38 @@ impl Network {
         let mut offset = 0;
         loop {
             let piece = outgoing.piece_at(offset).await.map_err(unreadable)?;
-            match self.send_piece(&piece, option).await {
-                Some(Ok(reply)) if piece.done || reply.vote > vote => {
-                    return Ok(SnapshotResponse::new(reply.vote));
-                }
-                Some(Ok(_)) => offset += piece.data.len() as u64,
-                Some(Err(PieceRefusal::Refused(_))) => offset = 0,
-                None => tokio::time::sleep(BACKOFF).await,
+            let answer = self.send_piece_with_retries(&piece, option).await;
+            let answer = answer.map_err(|error| Unreachable::new(&error))?;
+            self.peers.record_answer(self.target);
+
+            let reply: PieceReply = decode_reply(&answer)?;
+            if piece.done || reply.vote > vote {
+                return Ok(SnapshotResponse::new(reply.vote));
+            }
+            offset += piece.data.len() as u64;
+        }
+    }
+
+    async fn send_piece_with_retries(
+        &self,
+        piece: &SnapshotPiece,
+        option: &RPCOption,
+    ) -> Result<v1::Kept, PeerError> {
+        for _ in 1..PIECE_ATTEMPTS {
+            match self.send_piece(piece, option).await {
+                Ok(answer) => return Ok(answer),
+                Err(_) => tokio::time::sleep(BACKOFF).await,
             }
         }
+        self.send_piece(piece, option).await
     }
 
     async fn send_piece(
         &self,
         piece: &SnapshotPiece,
         option: &RPCOption,
-    ) -> Option<Result<PieceReply, PieceRefusal>> {
-        self.guard.verify_peer(self.target).await.ok()?;
+    ) -> Result<v1::Kept, PeerError> {
+        self.guard.verify_peer(self.target).await?;
 
         let (quorum_ms, settled) = self.peers.leader_status();
         let message = v1::Kept { quorum_ms, settled, ..encode_message(piece) };
@@ -129,17 +146,14 @@ impl Network {
             message,
             |mut to, request| async move { to.install_snapshot(request).await },
         );
-
-        let answer = asked.await.ok()?;
-        self.peers.record_answer(self.target);
-        codec::decode(&answer.kept).ok()
+        asked.await
     }
 }
 
 fn decode_reply<T: DeserializeOwned>(kept: &v1::Kept) -> Result<T, RpcFailure> {
     match codec::decode::<Result<T, IgnoredAny>>(&kept.kept) {
         Ok(Ok(answer)) => Ok(answer),
-        Ok(Err(_)) => Err(Unreachable::from_string("Raft has stopped on that node").into()),
+        Ok(Err(_)) => Err(Unreachable::from_string("the node has refused the message").into()),
         Err(error) => Err(NetworkError::new(&error).into()),
     }
 }
