@@ -3,6 +3,7 @@
 //! Invariants:
 //! - A file holds the pieces of one transfer, since two snapshots of one state can differ in bytes.
 //! - No piece is written while a snapshot is being installed from that file.
+//! - The messages have the names and shapes that openraft 0.9 gave them, for rolling upgrades.
 
 use std::{io::SeekFrom, sync::Arc};
 

@@ -57,9 +57,9 @@ const LEADER_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long another node may take to store entries: openraft's heartbeat interval. The heartbeats
 /// themselves are sent by [`Elections`].
 const APPEND_TIMEOUT_MS: u64 = 10_000;
-/// How long a vote may take to become durable, and for how long after hearing of a leader a node
-/// votes for no other: openraft's election timeouts, in percent of ours. [`Elections`] decides when
-/// an election starts.
+/// openraft's election timeouts, in percent of ours. They say how long a vote may take to become
+/// durable, for how long after hearing of a leader a node votes for no other, and for how long after
+/// hearing a quorum a leader takes commands. [`Elections`] decides when an election starts.
 const VOTE_TIMEOUT_PERCENT: u64 = 63;
 /// How long a piece of a snapshot may take: 9 kB/s is enough.
 const SNAPSHOT_PIECE_MS: u64 = 30_000;

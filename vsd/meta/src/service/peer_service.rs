@@ -208,11 +208,11 @@ impl peer_server::Peer for PeerService {
         let (message, _) = self.verify_caller(request)?;
         let piece: SnapshotPiece = decode_message(&message.kept)?;
 
-        // An install that finds the disk full stops Raft. Besides this part, it needs room to copy
+        // An install that finds the disk full stops Raft. Besides this piece, it needs room to copy
         // the file and to unpack it.
-        let part_bytes = piece.data.len() as u64;
-        let received_bytes = piece.offset.saturating_add(part_bytes);
-        let needed_bytes = part_bytes.saturating_add(received_bytes.saturating_mul(2));
+        let piece_bytes = piece.data.len() as u64;
+        let received_bytes = piece.offset.saturating_add(piece_bytes);
+        let needed_bytes = piece_bytes.saturating_add(received_bytes.saturating_mul(2));
         if !self.0.state.has_room(needed_bytes) {
             return Err(status_from_failure(&Failure::new(
                 ErrorCode::NoSpace,

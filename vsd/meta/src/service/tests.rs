@@ -5,6 +5,7 @@ pub(crate) mod disorder;
 mod incarnation;
 pub(crate) mod install;
 pub(crate) mod kill;
+mod messages;
 pub(crate) mod restart;
 pub(crate) mod store;
 

@@ -128,7 +128,7 @@ impl Timekeeper {
         let committed_ms = if clock.term == self.term { clock.elapsed_ms } else { 0 };
         let committed = Duration::from_millis(committed_ms);
 
-        // The log is ahead if this node has led the same term before, as after a restart.
+        // The log is ahead if this node has counted in the same term before, and then lost its quorum.
         let pause = now.saturating_sub(self.counted_at).min(PAUSE_MAX);
         self.elapsed = (self.elapsed + pause).max(committed);
         self.counted_at = now;
