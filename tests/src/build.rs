@@ -22,7 +22,7 @@ use crate::repo;
 pub fn build_dir() -> PathBuf {
     static FOLDER: LazyLock<PathBuf> = LazyLock::new(|| {
         let own = env::current_exe().expect("a test has a path");
-        let folder = own.ancestors().nth(2).expect("tests are in the folder `deps`");
+        let folder = own.ancestors().nth(5).expect("tests are in `build/PACKAGE/HASH/out`");
 
         let is_built = env::var_os("VS_PROGRAMS_BUILT").is_some();
         if !is_built && let Some(cargo) = env::var_os("CARGO") {

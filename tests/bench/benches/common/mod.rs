@@ -86,10 +86,10 @@ pub(crate) fn exit(done: BenchResult<()>) -> ExitCode {
     }
 }
 
-/// One of our programs. Cargo puts them into the folder above that of the benchmarks.
+/// One of our programs. Cargo puts the benchmarks into `build/PACKAGE/HASH/out` beside them.
 pub(crate) fn program(name: &str) -> BenchResult<PathBuf> {
     let benchmark = env::current_exe()?;
-    let folder = benchmark.ancestors().nth(2).ok_or("the benchmark is not in a folder of cargo")?;
+    let folder = benchmark.ancestors().nth(5).ok_or("the benchmark is not in a folder of cargo")?;
 
     let program =
         env::var_os(PROGRAMS_VARIABLE).map_or_else(|| folder.to_owned(), PathBuf::from).join(name);

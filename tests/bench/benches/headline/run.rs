@@ -53,11 +53,15 @@ pub(crate) fn run_part(
     rows.collect()
 }
 
-/// The newest build of a benchmark. Cargo puts it beside this one, with a hash after its name.
+/// The newest build of a benchmark. Cargo puts each into `HASH/out` of the package, with a hash after its name.
 fn benchmark(name: &str) -> BenchResult<PathBuf> {
     let prefix = format!("{name}-");
+    let own = env::current_exe()?;
+    let package = own.ancestors().nth(3).ok_or("the benchmark is not in a folder of cargo")?;
+    let outputs = fs::read_dir(package)?.flatten().map(|unit| unit.path().join("out"));
+
     let mut builds = Vec::new();
-    for entry in fs::read_dir(env::current_exe()?.with_file_name(""))? {
+    for entry in outputs.flat_map(fs::read_dir).flatten() {
         let entry = entry?;
         if entry.file_name().to_string_lossy().starts_with(&prefix)
             && entry.path().extension().is_none()
