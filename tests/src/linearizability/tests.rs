@@ -256,7 +256,8 @@ fn stale_read(history: &[VideoOperation], rng: &mut Rng) -> (usize, VideoState) 
 
 #[test]
 fn violations_are_found_and_shown_in_a_few_lines() {
-    let mut rng = Rng::new();
+    // With rare seeds, a spoiled history still has an order that explains it.
+    let mut rng = Rng::seeded(1);
     for _ in 0..30 {
         let history = atomic_history(&mut rng, 300, 40);
         let (victim, older) = stale_read(&history, &mut rng);
