@@ -1,6 +1,6 @@
 //! Raft's messages keep their encoding, so that nodes of two releases understand each other.
 //!
-//! `messages.hex` has them as openraft 0.9 encodes them.
+//! `messages.hex` has them as builds with openraft 0.9 send them.
 
 use openraft::{
     RaftSnapshotBuilder,
@@ -68,5 +68,4 @@ async fn a_piece_is_taken_only_behind_those_of_its_own_transfer() {
     assert!(is_taken(&mut begun, 0).await);
     assert!(!is_taken(&mut other, 10).await, "it belongs to another transfer");
     assert!(is_taken(&mut begun, 10).await);
-    close(meta).await;
 }

@@ -10,7 +10,7 @@ use openraft::{
 
 use super::*;
 use crate::raft::{
-    log::RaftLog,
+    log::{RaftLog, write_vote},
     state::StateStore,
     types::{self, LeaderId},
 };
@@ -256,6 +256,9 @@ async fn an_interrupted_install_is_finished_at_start() {
 /// Installs the state of one node in the folder of another, whose log is empty.
 async fn snapshot_of(meta: &Meta, dir: &Path) {
     let snapshot = meta.inner.state.clone().build_snapshot().await.expect("built");
+
+    // A follower stores the leader's vote before it installs anything.
+    write_vote(&dir.join("raft"), metrics(meta).vote).expect("written");
     let mut state = StateStore::open(&dir.join("state")).expect("opened");
     state.install_snapshot(&snapshot.meta, snapshot.snapshot).await.expect("installed");
 }
