@@ -93,6 +93,12 @@ impl Network {
         }
     }
 
+    /// Encodes a message together with the leader's status, which every follower needs.
+    fn leader_message(&self, message: &impl Serialize) -> v1::Kept {
+        let (quorum_ms, settled) = self.peers.leader_status();
+        v1::Kept { quorum_ms, settled, ..encode_message(message) }
+    }
+
     /// Sends a snapshot piece by piece. After a failure, openraft begins again with the newest one.
     async fn send_snapshot(
         &self,
@@ -101,7 +107,7 @@ impl Network {
         option: &RPCOption,
     ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
         let unreadable = |error| StorageError::read_snapshot(None, ErrorSource::from_error(&error));
-        let mut outgoing = OutgoingSnapshot::new(vote, snapshot);
+        let mut outgoing = OutgoingSnapshot::open(vote, snapshot).await.map_err(unreadable)?;
         let mut offset = 0;
         loop {
             let piece = outgoing.piece_at(offset).await.map_err(unreadable)?;
@@ -138,8 +144,7 @@ impl Network {
     ) -> Result<v1::Kept, PeerError> {
         self.guard.verify_peer(self.target).await?;
 
-        let (quorum_ms, settled) = self.peers.leader_status();
-        let message = v1::Kept { quorum_ms, settled, ..encode_message(piece) };
+        let message = self.leader_message(piece);
         let asked = self.peers.call_bulk(
             self.target,
             option.hard_ttl(),
@@ -172,7 +177,6 @@ impl RaftNetworkV2<TypeConfig> for Network {
     ) -> Result<AppendResult<TypeConfig>, RpcFailure> {
         self.guard.verify_peer(self.target).await.map_err(|error| self.failed(error, &option))?;
 
-        let (quorum_ms, settled) = self.peers.leader_status();
         let step = || v1::Step {
             peer: Some(self.target.0),
             entries: request.entries.iter().map(|entry| entry.log_id.index).collect(),
@@ -181,7 +185,7 @@ impl RaftNetworkV2<TypeConfig> for Network {
         };
         steps::record("send", step);
 
-        let message = v1::Kept { quorum_ms, settled, ..encode_message(&request) };
+        let message = self.leader_message(&request);
         let asked = self.peers.call(
             self.target,
             option.hard_ttl(),

@@ -26,7 +26,7 @@ const PIECE_BYTES: u64 = 256 << 10;
 /// One part of a snapshot, as it is sent to a follower.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct SnapshotPiece {
-    vote: Vote,
+    pub(crate) vote: Vote,
     meta: TransferMeta,
     pub(crate) offset: u64,
     #[serde(with = "serde_bytes")]
@@ -49,6 +49,8 @@ pub(crate) struct PieceReply {
 }
 
 /// The follower does not have the earlier pieces, so the transfer has to begin again.
+///
+/// This type and the next two mirror the nested error of openraft 0.9, which older leaders decode.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum PieceRefusal {
     #[serde(rename = "APIError")]
@@ -71,14 +73,16 @@ pub(crate) struct OutgoingSnapshot {
     vote: Vote,
     meta: TransferMeta,
     file: File,
+    file_bytes: u64,
 }
 
 impl OutgoingSnapshot {
-    pub(crate) fn new(vote: Vote, snapshot: Snapshot) -> Self {
+    pub(crate) async fn open(vote: Vote, snapshot: Snapshot) -> io::Result<Self> {
+        let file_bytes = snapshot.snapshot.metadata().await?.len();
         let SnapshotMeta { last_log_id, last_membership } = snapshot.meta;
         let transfer_id = format!("{:016x}", rand::random::<u64>());
         let meta = TransferMeta { last_log_id, last_membership, transfer_id };
-        Self { vote, meta, file: snapshot.snapshot }
+        Ok(Self { vote, meta, file: snapshot.snapshot, file_bytes })
     }
 
     pub(crate) async fn piece_at(&mut self, offset: u64) -> io::Result<SnapshotPiece> {
@@ -86,7 +90,7 @@ impl OutgoingSnapshot {
         self.file.seek(SeekFrom::Start(offset)).await?;
         (&mut self.file).take(PIECE_BYTES).read_to_end(&mut data).await?;
 
-        let done = offset + data.len() as u64 >= self.file.metadata().await?.len();
+        let done = offset + data.len() as u64 >= self.file_bytes;
         Ok(SnapshotPiece { vote: self.vote, meta: self.meta.clone(), offset, data, done })
     }
 }
@@ -133,24 +137,26 @@ impl SnapshotReceiver {
             return Ok(Ok(PieceReply { vote: own_vote }));
         }
 
-        let mut file = match incoming.take_if(|current| current.transfer_id == transfer_id) {
-            Some(current) => current.file,
-            None if offset == 0 => {
+        let current = match incoming.as_mut() {
+            Some(current) if current.transfer_id == transfer_id => current,
+            _ if offset > 0 => return Ok(Err(PieceRefusal::begin_again(transfer_id, offset))),
+            _ => {
                 *incoming = None;
-                self.state.begin_receiving_snapshot().map_err(MetaError::stopped)?
+                let file = self.state.begin_receiving_snapshot().map_err(MetaError::stopped)?;
+                incoming.insert(IncomingSnapshot { transfer_id, file })
             }
-            None => return Ok(Err(PieceRefusal::begin_again(transfer_id, offset))),
         };
-        write_at(&mut file, offset, &data).await.map_err(MetaError::stopped)?;
 
-        if !done {
-            *incoming = Some(IncomingSnapshot { transfer_id, file });
-            return Ok(Ok(PieceReply { vote: own_vote }));
-        }
+        // The transfer stays open if the write fails, so the leader can retry this piece.
+        write_at(&mut current.file, offset, &data).await.map_err(MetaError::stopped)?;
+        let complete = if done { incoming.take() } else { None };
+        let Some(complete) = complete else { return Ok(Ok(PieceReply { vote: own_vote })) };
 
         let meta = SnapshotMeta { last_log_id, last_membership };
-        let installed = self.raft.install_full_snapshot(vote, Snapshot { meta, snapshot: file });
-        Ok(Ok(PieceReply { vote: installed.await.map_err(MetaError::stopped)?.vote }))
+        let snapshot = Snapshot { meta, snapshot: complete.file };
+        let installed = self.raft.install_full_snapshot(vote, snapshot).await;
+        let response = installed.map_err(MetaError::stopped)?;
+        Ok(Ok(PieceReply { vote: response.vote }))
     }
 }
 

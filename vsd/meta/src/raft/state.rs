@@ -354,8 +354,12 @@ impl StateStore {
             self.0.flushed.fetch_max(meta.last_log_id.map_or(0, |id| id.index), Ordering::SeqCst);
         }
 
-        let (meta, file) = self.0.snapshots.current()?.ok_or(SnapshotError::Gone)?;
-        Ok(Snapshot { meta, snapshot: tokio::fs::File::from_std(file) })
+        Ok(self.open_snapshot()?.ok_or(SnapshotError::Gone)?)
+    }
+
+    fn open_snapshot(&self) -> Result<Option<Snapshot>, SnapshotError> {
+        let Some((meta, file)) = self.0.snapshots.current()? else { return Ok(None) };
+        Ok(Some(Snapshot { meta, snapshot: tokio::fs::File::from_std(file) }))
     }
 }
 
@@ -447,9 +451,7 @@ impl RaftStateMachine<TypeConfig> for StateStore {
     }
 
     async fn get_current_snapshot(&mut self) -> io::Result<Option<Snapshot>> {
-        let current = self.0.snapshots.current().map_err(io::Error::other)?;
-        let snapshot = |(meta, file)| Snapshot { meta, snapshot: tokio::fs::File::from_std(file) };
-        Ok(current.map(snapshot))
+        self.open_snapshot().map_err(io::Error::other)
     }
 }
 

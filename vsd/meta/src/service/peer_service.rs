@@ -220,8 +220,10 @@ impl peer_server::Peer for PeerService {
             )));
         }
 
+        let sender_vote = piece.vote;
         let answer = self.0.snapshot_receiver.receive(piece).await.map_err(status)?;
-        if answer.is_ok() {
+        let is_from_leader = answer.as_ref().is_ok_and(|reply| reply.vote <= sender_vote);
+        if is_from_leader {
             self.0.leadership.record_leader_contact(message.quorum_ms, None, 0);
         }
         Ok(encode_reply(&answer))
