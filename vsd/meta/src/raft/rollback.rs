@@ -179,8 +179,8 @@ impl RollbackGuard {
     }
 
     /// Refuses to start a sole voter that is behind one of its chunk directories, or a peer that
-    /// answers. It must run before Raft appends anything.
-    pub(crate) async fn check_at_start(&self, disks: &DiskEvidence) -> Result<(), Failure> {
+    /// answers. It must run before Raft appends anything. Returns whether this node is the sole voter.
+    pub(crate) async fn check_at_start(&self, disks: &DiskEvidence) -> Result<bool, Failure> {
         if let Some(rollback) = Rollback::read_note(&self.0.dir) {
             return Err(rollback.into());
         }
@@ -190,11 +190,13 @@ impl RollbackGuard {
 
         // An image may be from before the node got the vote. A node that joins has no members yet.
         let is_member = history.members.get_node(&me.0).is_some();
-        if history.is_sole_voter(me) || (disks.was_sole_voter && is_member) {
+        let is_sole_voter = history.is_sole_voter(me);
+        if is_sole_voter || (disks.was_sole_voter && is_member) {
             self.compare_disks(&history, disks)?;
         }
-        if !history.is_sole_voter(me) {
-            return self.change_unverified(BTreeMap::clear);
+        if !is_sole_voter {
+            self.change_unverified(BTreeMap::clear)?;
+            return Ok(false);
         }
 
         let earlier = self.0.log.unverified_peers().map_err(|error| self.damaged(&error))?;
@@ -207,7 +209,8 @@ impl RollbackGuard {
         // A peer that does not answer now is asked again before it gets an entry.
         self.0.peers.update_addrs(&self.0.state.read().view())?;
         join_all(unverified.keys().map(|peer| self.verify_peer(*peer))).await;
-        self.check()
+        self.check()?;
+        Ok(true)
     }
 
     fn compare_disks(&self, history: &History<'_>, disks: &DiskEvidence) -> Result<(), Failure> {

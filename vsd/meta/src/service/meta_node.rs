@@ -171,15 +171,10 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
 
     let guard = RollbackGuard::new(&options.dir, log.clone(), state.clone(), peers.clone());
     let checked = guard.check_at_start(&options.disks).await;
-    checked.map_err(|failure| OpenError::Guard(Box::new(failure)))?;
+    let is_sole_voter = checked.map_err(|failure| OpenError::Guard(Box::new(failure)))?;
 
     let network = NetworkFactory { peers: peers.clone(), guard: guard.clone() };
-    let history = guard.history().map_err(|error| OpenError::damaged(&options.dir, error))?;
-    let config = Arc::new(Config {
-        // Among several voters, a restarted leader has to win a pre-vote, or it would depose its successor.
-        enable_leader_restore: Some(history.is_sole_voter(node)),
-        ..raft_config(options.snapshot_entries, options.election_timeout)
-    });
+    let config = Arc::new(raft_config(&options, is_sole_voter));
     let raft = Raft::new(node.0, config, network, log.clone(), state.clone());
     let raft = raft.await.map_err(|error| OpenError::damaged(&options.dir, error))?;
 
@@ -449,8 +444,9 @@ fn vote_timeout_ms(election_timeout: Duration) -> u64 {
 }
 
 /// openraft's configuration. Its heartbeats and elections are off, because [`Elections`] runs them.
-pub(crate) fn raft_config(snapshot_entries: u64, election_timeout: Duration) -> Config {
-    let vote_timeout_ms = vote_timeout_ms(election_timeout);
+fn raft_config(options: &MetaOptions, is_sole_voter: bool) -> Config {
+    let snapshot_entries = options.snapshot_entries;
+    let vote_timeout_ms = vote_timeout_ms(options.election_timeout);
     Config {
         cluster_name: "v-stack".to_owned(),
         heartbeat_interval: APPEND_TIMEOUT_MS,
@@ -458,6 +454,8 @@ pub(crate) fn raft_config(snapshot_entries: u64, election_timeout: Duration) -> 
         election_timeout_min: vote_timeout_ms,
         election_timeout_max: vote_timeout_ms + 1,
         enable_elect: false,
+        // Among several voters, a restarted leader has to win a pre-vote, or it would depose its successor.
+        enable_leader_restore: Some(is_sole_voter),
         install_snapshot_timeout: SNAPSHOT_PIECE_MS,
         snapshot_policy: SnapshotPolicy::LogsSinceLast(snapshot_entries),
         max_in_snapshot_log_to_keep: snapshot_entries / 4,
