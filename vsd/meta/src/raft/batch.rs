@@ -34,22 +34,35 @@ const BATCH_BYTES_MAX: usize = 64 << 10;
 /// How long the next entry waits for a slow commit, or for one that never ends.
 const COMMIT_WAIT: Duration = Duration::from_millis(20);
 
-/// The response to a proposal. It is `None` if this node was deposed with the entry in its log, which
-/// another leader may still commit.
-pub(super) type Outcome = Result<Option<Response>, MetaError>;
-
-type Caller = (oneshot::Sender<Outcome>, OwnedSemaphorePermit);
-/// An entry of the log, and the caller of each command in it.
-type Batch = (CommandEntry, Vec<Caller>);
 type RaftResult = Result<WriteResult<TypeConfig>, Fatal<TypeConfig>>;
+
+/// What became of a proposal.
+#[derive(Clone)]
+pub(super) enum Outcome {
+    Applied(Response),
+    /// This node was deposed with the entry in its log. Another leader may still commit it.
+    Unknown,
+    Failed(MetaError),
+}
+
+/// Somebody who waits for the outcome of a command.
+pub(super) struct Caller {
+    pub(super) reply: oneshot::Sender<Outcome>,
+    /// Counts the proposal as in flight until its entry has an outcome, even if the caller has stopped waiting.
+    pub(super) permit: OwnedSemaphorePermit,
+}
+
+/// An entry of the log, and the caller of each command in it.
+struct Batch {
+    entry: CommandEntry,
+    callers: Vec<Caller>,
+}
 
 /// A command that waits to be written to the log.
 pub(super) struct Proposal {
     pub(super) entry: CommandEntry,
     pub(super) bytes: usize,
-    pub(super) reply: oneshot::Sender<Outcome>,
-    /// Counts the proposal as in flight until its entry has an outcome, even if the caller has stopped waiting.
-    pub(super) permit: OwnedSemaphorePermit,
+    pub(super) caller: Caller,
 }
 
 impl Proposal {
@@ -72,7 +85,8 @@ pub(super) async fn write_batches(
         let is_all_upkeep = waiting.iter().all(|proposal| is_upkeep(&proposal.entry.command));
         let tick = if is_all_upkeep { None } else { idle_time_batch(&clock) };
         let batches = tick.into_iter().chain(into_batches(waiting.drain(..)));
-        let (entries, groups): (Vec<_>, Vec<_>) = batches.unzip();
+        let (entries, groups): (Vec<_>, Vec<_>) =
+            batches.map(|batch| (batch.entry, batch.callers)).unzip();
 
         // Raft accepts all entries of one call or none, so no command overtakes the tick.
         let results = match raft.client_write_many(entries, WriteOption::default()).await {
@@ -92,7 +106,8 @@ pub(super) async fn write_batches(
 fn idle_time_batch(clock: &LeaderClock) -> Option<Batch> {
     // If the state cannot be read, the command fails for the same reason.
     let command = clock.tick_before_command().ok()??;
-    Some((CommandEntry { wall_ms: wall_ms(), client: None, command }, Vec::new()))
+    let entry = CommandEntry { wall_ms: wall_ms(), client: None, command };
+    Some(Batch { entry, callers: Vec::new() })
 }
 
 /// Puts proposals into as few entries as their order allows.
@@ -117,26 +132,28 @@ fn into_batches(proposals: impl Iterator<Item = Proposal>) -> Vec<Batch> {
 /// Makes one entry of proposals, of which there must be at least one.
 fn join(proposals: Vec<Proposal>) -> Batch {
     let (mut entries, callers): (Vec<CommandEntry>, Vec<_>) =
-        proposals.into_iter().map(|one| (one.entry, (one.reply, one.permit))).unzip();
+        proposals.into_iter().map(|one| (one.entry, one.caller)).unzip();
     if entries.len() == 1 {
-        return (entries.remove(0), callers);
+        return Batch { entry: entries.remove(0), callers };
     }
 
     let wall_ms = entries[0].wall_ms;
-    (CommandEntry { wall_ms, client: None, command: Command::Batch { entries } }, callers)
+    let entry = CommandEntry { wall_ms, client: None, command: Command::Batch { entries } };
+    Batch { entry, callers }
 }
 
 /// Answers the callers of each entry as its result arrives.
 async fn answer_in_order(mut results: BoxStream<'static, RaftResult>, groups: Vec<Vec<Caller>>) {
     for callers in groups {
-        let outcomes = match outcome_of(results.next().await.unwrap_or(Err(Fatal::Stopped))) {
-            Ok(Some(Response::Batch(responses))) if callers.len() > 1 => {
-                responses.into_iter().map(Some).map(Ok).collect()
+        let result = results.next().await.unwrap_or(Err(Fatal::Stopped));
+        let outcomes = match outcome_of(result) {
+            Outcome::Applied(Response::Batch(responses)) if callers.len() > 1 => {
+                responses.into_iter().map(Outcome::Applied).collect()
             }
             outcome => vec![outcome; callers.len()],
         };
 
-        for ((reply, permit), outcome) in callers.into_iter().zip(outcomes) {
+        for (Caller { reply, permit }, outcome) in callers.into_iter().zip(outcomes) {
             drop(permit);
             // a caller that has gone needs no response
             let _ = reply.send(outcome);
@@ -145,13 +162,14 @@ async fn answer_in_order(mut results: BoxStream<'static, RaftResult>, groups: Ve
 }
 
 fn outcome_of(result: RaftResult) -> Outcome {
-    match result.map_err(MetaError::stopped)? {
-        Ok(written) => Ok(Some(written.response)),
+    match result {
+        Ok(Ok(written)) => Outcome::Applied(written.response),
         // The entry was refused before it entered the log, so it may be proposed again.
-        Err(ClientWriteError::ForwardToLeader(to)) => {
-            Err(MetaError::NotLeader { leader: to.leader_id.map(NodeId) })
+        Ok(Err(ClientWriteError::ForwardToLeader(to))) => {
+            Outcome::Failed(MetaError::NotLeader { leader: to.leader_id.map(NodeId) })
         }
-        Err(ClientWriteError::LogEntryDiscarded(_)) => Ok(None),
-        Err(error) => Err(MetaError::stopped(error)),
+        Ok(Err(ClientWriteError::LogEntryDiscarded(_))) => Outcome::Unknown,
+        Ok(Err(error)) => Outcome::Failed(MetaError::stopped(error)),
+        Err(fatal) => Outcome::Failed(MetaError::stopped(fatal)),
     }
 }

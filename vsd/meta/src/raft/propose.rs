@@ -23,7 +23,7 @@ use vsd_core_state::meta::{
 };
 
 use super::{
-    batch::{Proposal, write_batches},
+    batch::{Caller, Outcome, Proposal, write_batches},
     clock::LeaderClock,
     leadership::{CurrentLeader, Leadership},
     peers::{PeerError, Peers},
@@ -227,13 +227,14 @@ impl Proposals {
 
         let (reply, written) = oneshot::channel();
         self.queue
-            .send(Proposal { entry, bytes, reply, permit })
+            .send(Proposal { entry, bytes, caller: Caller { reply, permit } })
             .map_err(|_| MetaError::stopped("it is shutting down"))?;
         tokio::select! {
-            written = written => {
-                let response = written.map_err(MetaError::stopped)??;
-                response.ok_or(MetaError::OutcomeUnknown(PROPOSE_TIMEOUT))
-            }
+            written = written => match written.map_err(MetaError::stopped)? {
+                Outcome::Applied(response) => Ok(response),
+                Outcome::Unknown => Err(MetaError::OutcomeUnknown(PROPOSE_TIMEOUT)),
+                Outcome::Failed(error) => Err(error),
+            },
             () = self.leadership.wait_until_deposed(CurrentLeader::ThisNode) => {
                 Err(MetaError::OutcomeUnknown(self.leadership.contact_timeout()))
             }

@@ -134,11 +134,15 @@ impl LeaderTasks {
         let Ok(_changing) = self.changing_voters.try_lock() else { return Ok(()) };
         let grace_ms = self.state.read().view().setting(SettingName::RepairGrace)?;
         let members = self.members()?;
-        let change = self
-            .unfinished_change()
-            .or(self.next_learner()?.map(MembershipChange::AddLearner))
-            .or_else(|| voters::next_membership_change(&members, grace_ms));
-        let Some(change) = change else { return Ok(()) };
+        let change = if let Some(unfinished) = self.unfinished_change() {
+            unfinished
+        } else if let Some(learner) = self.next_learner()? {
+            MembershipChange::AddLearner(learner)
+        } else if let Some(change) = voters::next_membership_change(&members, grace_ms) {
+            change
+        } else {
+            return Ok(());
+        };
 
         tracing::info!(?change, "changing the Raft membership");
         let changed = match change {
