@@ -160,8 +160,13 @@ fn titles_are_unique(history: &[VideoOperation]) -> bool {
 
 /// A history of an atomic video: each operation takes effect at a moment between call and return.
 /// One in `lost_one_in` has no response; it took effect before the client gave up, or takes effect
-/// long after, or never.
-fn atomic_history(rng: &mut Rng, operations: usize, lost_one_in: u64) -> Vec<VideoOperation> {
+/// long after, or never. One response to a change in `revision_one_in` has the new revision.
+fn atomic_history(
+    rng: &mut Rng,
+    operations: usize,
+    lost_one_in: u64,
+    revision_one_in: u64,
+) -> Vec<VideoOperation> {
     let mut now = state(false, 0, 1);
     let mut clocks = [0; CLIENTS];
     let mut history = Vec::new();
@@ -204,8 +209,10 @@ fn atomic_history(rng: &mut Rng, operations: usize, lost_one_in: u64) -> Vec<Vid
         let after = VideoModel::step(&now, &operation.input, None)
             .expect("an unknown outcome is always possible");
 
-        let answers =
-            [Output::Done((rng.below(2) == 0).then_some(after.revision)), Output::Conflict];
+        let answers = [
+            Output::Done((rng.below(revision_one_in) == 0).then_some(after.revision)),
+            Output::Conflict,
+        ];
         let reads = [Output::Seen(now.clone()), without_revision(&now)];
         let is_right =
             |output: &Output| VideoModel::step(&now, &operation.input, Some(output)).is_some();
@@ -230,7 +237,7 @@ fn check_video(history: &[VideoOperation]) -> Result<(), String> {
 fn atomic_histories_pass_however_many_answers_are_lost() {
     let mut rng = Rng::new();
     for (operations, lost_one_in) in [(20_000, 0), (4_000, 100), (1_000, 20), (200, 6)] {
-        let history = atomic_history(&mut rng, operations, lost_one_in);
+        let history = atomic_history(&mut rng, operations, lost_one_in, 2);
         let unknown = history.iter().filter(|operation| operation.output.is_none()).count();
         eprintln!("{operations} operations of one video, {unknown} of unknown outcome");
         check_video(&history).unwrap_or_else(|why| panic!("{why}"));
@@ -256,17 +263,17 @@ fn stale_read(history: &[VideoOperation], rng: &mut Rng) -> (usize, VideoState) 
 
 #[test]
 fn violations_are_found_and_shown_in_a_few_lines() {
-    // With rare seeds, a spoiled history still has an order that explains it.
-    let mut rng = Rng::seeded(1);
+    let mut rng = Rng::new();
     for _ in 0..30 {
-        let history = atomic_history(&mut rng, 300, 40);
+        let history = atomic_history(&mut rng, 300, 40, 2);
         let (victim, older) = stale_read(&history, &mut rng);
         let mut stale = history.clone();
         stale[victim].output = Some(Output::Seen(older));
         assert_caught(&stale, "a stale read");
     }
     for _ in 0..30 {
-        let history = atomic_history(&mut rng, 300, 0);
+        // Every change reports its revision, or another order of the changes could explain the shift.
+        let history = atomic_history(&mut rng, 300, 0, 1);
         assert_caught(&with_double_apply(&history, &mut rng), "a change applied twice");
         assert_caught(&with_lost_change(&history, &mut rng), "a lost change");
     }

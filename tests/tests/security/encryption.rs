@@ -44,11 +44,11 @@ impl Samples {
         let is_telling =
             |piece: &&[u8]| !piece.contains(&b'\n') && BTreeSet::from_iter(*piece).len() > 26;
         let parts = bytes.chunks(bytes.len() / SAMPLES + SAMPLE_BYTES);
-        let mut pieces: Vec<_> = parts
-            .filter_map(|part| {
-                part.as_chunks::<SAMPLE_BYTES>().0.iter().map(|piece| &piece[..]).find(is_telling)
-            })
-            .collect();
+        let mut pieces = Vec::new();
+        for part in parts {
+            let (candidates, _) = part.as_chunks::<SAMPLE_BYTES>();
+            pieces.extend(candidates.iter().map(|piece| &piece[..]).find(is_telling));
+        }
         assert!(pieces.len() > SAMPLES / 10, "only {} samples", pieces.len());
         pieces.push(SUBTITLE.as_bytes());
         let file = video.with_extension("samples");

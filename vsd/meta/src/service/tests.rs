@@ -12,6 +12,7 @@ pub(crate) mod store;
 use std::{path::Path, time::Duration};
 
 use futures::FutureExt;
+use openraft::rt::WatchReceiver;
 use uuid::Uuid;
 use vs_core::{
     hash::Hash,
@@ -71,8 +72,6 @@ async fn close(meta: Meta) {
 
 /// Makes a snapshot of everything applied so far, and purges the log behind it.
 async fn snapshot(meta: &Meta) {
-    use openraft::rt::WatchReceiver;
-
     let mut metrics = meta.inner.raft.metrics();
     let target = metrics.borrow_watched().last_applied.map(|id| id.index);
     while metrics.borrow_and_update().snapshot.map(|id| id.index) < target {

@@ -346,7 +346,9 @@ async fn a_change_of_voters_that_stopped_halfway_is_finished() {
     let all = voter_sets().remove(0);
     let nodes: BTreeMap<_, _> = stored().nodes().map(|(id, node)| (*id, node.clone())).collect();
     let halfway = Membership::new(vec![[1].into(), all.clone()], nodes).expect("it is valid");
+    let started = tokio::time::Instant::now();
     let halfway_at = loop {
+        assert!(started.elapsed() < Duration::from_secs(30), "no leader took the change");
         let leader = metrics(first).current_leader.map(NodeId).unwrap_or(NodeId(1));
         let leader = members.iter().find(|member| member.node == leader).expect("it is a member");
         let raft = &leader.meta().inner.raft;
