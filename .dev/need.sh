@@ -4,28 +4,26 @@
 # With `lint`, `tests`, `browsers` or `encoders`, also what those need. Tests whose optional tool cannot be installed are skipped.
 set -euo pipefail
 
-is_at_least() {
-  local found=$1 needed=$2
-  printf '%s\n' "$needed" "$found" | sort --version-sort --check=quiet
+# Exits unless the version found is at least the one needed.
+require_version() {
+  local name=$1 found=$2 needed=$3 advice=$4
+  if ! printf '%s\n' "$needed" "${found:-0}" | sort --version-sort --check=quiet; then
+    echo "missing: $name $needed or later (found: ${found:-none}). $advice" >&2
+    exit 1
+  fi
 }
 
 # Rust is checked first, since cargo would refuse an old version only after RocksDB is compiled.
 rust_needed=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' "$(dirname "$0")/../Cargo.toml")
 rust_found=$(cargo --version 2>/dev/null | cut -d ' ' -f 2 || true)
-if ! is_at_least "${rust_found:-0}" "$rust_needed"; then
-  echo "missing: Rust $rust_needed or later (found: ${rust_found:-none}). Install it from https://rustup.rs, then open a new shell:" >&2
-  echo "  curl --proto '=https' --tlsv1.2 -sSf https://sh.rustup.rs | sh" >&2
-  exit 1
-fi
+require_version Rust "$rust_found" "$rust_needed" "Install it from https://rustup.rs, then open a new shell:
+  curl --proto '=https' --tlsv1.2 -sSf https://sh.rustup.rs | sh"
 
 # Debian's Node.js is too old, so it is not among the packages.
 if [ -n "${1:-}" ]; then
   node_needed=$(sed -n 's/^ *"node": ">=\(.*\)"/\1/p' "$(dirname "$0")/../tests/browser/package.json")
   node_found=$(node --version 2>/dev/null | tr -d v || true)
-  if ! is_at_least "${node_found:-0}" "$node_needed"; then
-    echo "missing: Node.js $node_needed or later (found: ${node_found:-none}). Install it from https://nodejs.org" >&2
-    exit 1
-  fi
+  require_version Node.js "$node_found" "$node_needed" "Install it from https://nodejs.org"
 fi
 
 packages=()
