@@ -59,6 +59,7 @@ pub(crate) fn router(
         &node.thumbnails,
         &node.uploader,
         &node.clipper,
+        &node.reader,
     );
     routes = vsd_live::grpc::add_routes(routes, node.live.clone());
     routes = vsd_search::grpc::add_routes(routes, node.search.clone());

@@ -10,6 +10,7 @@ pub mod field;
 pub mod file_names;
 pub mod files;
 pub mod folder;
+pub mod kept;
 pub mod marks;
 pub mod name_pattern;
 pub mod naming;

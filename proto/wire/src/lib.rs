@@ -24,6 +24,7 @@ mod backups;
 mod convert;
 mod dates;
 mod findings;
+mod kept;
 mod library;
 mod live;
 mod session;

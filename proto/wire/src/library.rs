@@ -206,6 +206,7 @@ impl From<v1::VideoFacts> for VideoFacts {
             // A later release may know more fields.
             absent: facts.absent.iter().filter_map(|name| Field::parse(name).ok()).collect(),
             cut_from: facts.cut_from.parse().ok(),
+            kept: facts.kept.map(|kept| Box::new((*kept).into())),
         }
     }
 }
@@ -237,6 +238,7 @@ impl From<VideoFacts> for v1::VideoFacts {
             date_clues: facts.date_clues.map(Into::into),
             absent: facts.absent.iter().map(|field| field.name().to_owned()).collect(),
             cut_from: facts.cut_from.map(|id| id.to_string()).unwrap_or_default(),
+            kept: facts.kept.map(|kept| Box::new((*kept).into())),
         }
     }
 }

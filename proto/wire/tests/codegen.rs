@@ -17,6 +17,7 @@ fn generated_code_is_current() {
         "events",
         "tiers",
         "fault",
+        "files",
         "library",
         "live",
         "meta",
@@ -38,6 +39,7 @@ fn generated_code_is_current() {
         .boxed(".vs.v1.Folder.film")
         .boxed(".vs.v1.VideoFacts.about")
         .boxed(".vs.v1.VideoFacts.about_series")
+        .boxed(".vs.v1.VideoFacts.kept")
         .boxed(".vs.v1.VideoSettings.facts")
         .build_transport(true)
         .file_descriptor_set_path(fresh.path().join("vs.v1.bin"))

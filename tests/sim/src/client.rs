@@ -283,7 +283,7 @@ impl Client {
             description: String::new(),
             tags: BTreeMap::new(),
             size: Some(bytes.len() as u64),
-            options: TrackOptions { renditions: Vec::new(), keep_original },
+            options: TrackOptions { renditions: Vec::new(), keep_original, is_pack: false },
             redundancy: redundancy_of(redundancy),
             on_duplicate: if rng.permille(200) { OnDuplicate::New } else { OnDuplicate::Skip },
             offered_sha256,

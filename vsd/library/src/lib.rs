@@ -7,6 +7,7 @@ pub mod encode;
 pub mod ffmpeg;
 pub mod grpc;
 pub mod inbox;
+pub mod kept;
 pub mod open_copies;
 mod saved_facts;
 pub mod seen_by;

@@ -28,7 +28,8 @@ pub(super) const UPLOADS: [&str; 6] = [
 ];
 /// The routes that wait by their nature, as uploads do, so that their durations say nothing about
 /// the node.
-pub(super) const LONG: [&str; 10] = [
+pub(super) const LONG: [&str; 11] = [
+    "/vs.v1.Files/CheckFiles",
     "/vs.v1.Clips/MakeClip",
     "POST /videos/*/clips",
     "POST /trim/*",

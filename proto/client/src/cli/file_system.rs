@@ -15,6 +15,12 @@ const ON_THIS_MACHINE: &str = " machine";
 /// This one says that one of its disks on this machine is not known.
 const ON_UNKNOWN_DISK: &str = " unknown";
 
+/// Returns a name that all processes of this machine share. It is the same on all machines that do not tell theirs.
+#[must_use]
+pub fn machine_name() -> String {
+    Hash::of(&fs::read(BOOT_ID).unwrap_or_default()).short()
+}
+
 /// Whether a failing disk could take both a folder and the data of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum DiskSharing {

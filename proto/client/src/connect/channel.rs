@@ -19,8 +19,8 @@ use vs_wire::{
     v1::{
         access_client::AccessClient, admin_client::AdminClient, backup_client::BackupClient,
         clips_client::ClipsClient, cluster_client::ClusterClient, events_client::EventsClient,
-        fault_client::FaultClient, library_client::LibraryClient, live_client::LiveClient,
-        meta_client::MetaClient, operations_client::OperationsClient,
+        fault_client::FaultClient, files_client::FilesClient, library_client::LibraryClient,
+        live_client::LiveClient, meta_client::MetaClient, operations_client::OperationsClient,
         playlists_client::PlaylistsClient, search_client::SearchClient,
         supervisor_client::SupervisorClient, tiers_client::TiersClient,
         upload_client::UploadClient,
@@ -220,6 +220,7 @@ impl Client {
         operations: OperationsClient,
         live: LiveClient,
         clips: ClipsClient,
+        files: FilesClient,
         playlists: PlaylistsClient,
         events: EventsClient,
         tiers: TiersClient,

@@ -13,10 +13,12 @@ use vs_core::{limit::SIDECARS_MAX, natural::NaturalKey, text::fold};
 
 use super::{
     companions::{self, FOLDER_POSTER_VIDEOS_MAX, Listing},
+    groups::{FileGroup, Grouping, Owners, may_hold_secrets},
     kinds::{
         CAMCORDER_EXTENSION, EXPORTED_JSON_ENDING, SkippedKind, is_hidden, is_media_extension,
         lowercase_extension,
     },
+    litter::is_litter_folder,
     takeout::{distinctive_json_names, is_takeout_name},
 };
 
@@ -41,7 +43,9 @@ pub struct PlannedVideo {
 pub struct UploadPlan {
     /// In the natural order of their paths.
     pub videos: Vec<PlannedVideo>,
-    /// The other files that a person would miss, so neither hidden ones nor the previews of cameras.
+    /// The files that are kept beside the videos. Both are known by their positions in the list.
+    pub groups: Vec<FileGroup>,
+    /// The other files that a person would miss, so no hidden ones.
     pub left_out: Vec<usize>,
     /// The chosen folders that are exports, whose JSON says who may see their videos. Only `vsctl` reads that, so their
     /// videos are left out. An empty path stands for the files that were chosen by themselves.
@@ -72,26 +76,30 @@ impl ListedFile {
         names.iter().any(|json| paths.contains_key(&self.path.with_file_name(json)))
     }
 
-    fn is_shown(&self) -> bool {
-        // The top folder was chosen on purpose, whatever it is called.
-        let mut subfolders =
-            self.folder().ancestors().filter(|folder| folder.components().count() > 1);
-        !subfolders.any(is_hidden)
-            && !matches!(SkippedKind::of(&self.path), SkippedKind::Hidden | SkippedKind::Preview)
+    /// The top folder is not among these. It was chosen on purpose, whatever it is called.
+    fn subfolders(&self) -> impl Iterator<Item = &Path> {
+        self.folder().ancestors().filter(|folder| folder.components().count() > 1)
+    }
+
+    fn is_taken(&self, all_files: bool) -> bool {
+        if all_files {
+            !self.subfolders().any(is_litter_folder)
+        } else {
+            !self.subfolders().any(is_hidden) && !is_hidden(&self.path)
+        }
+    }
+
+    fn has_video_name(&self) -> bool {
+        let extension = lowercase_extension(&self.path);
+        self.has_video_type || is_media_extension(&extension) || extension == CAMCORDER_EXTENSION
     }
 
     /// The library judges a file that was chosen by itself. In a folder, only the name can tell.
     fn is_video(&self) -> bool {
-        let extension = lowercase_extension(&self.path);
         let is_chosen = self.folder() == Path::new("");
         self.bytes > 0
             && match SkippedKind::of(&self.path) {
-                SkippedKind::Other => {
-                    is_chosen
-                        || self.has_video_type
-                        || is_media_extension(&extension)
-                        || extension == CAMCORDER_EXTENSION
-                }
+                SkippedKind::Other => is_chosen || self.has_video_name(),
                 SkippedKind::Unfinished => is_chosen,
                 _ => false,
             }
@@ -99,9 +107,11 @@ impl ListedFile {
 }
 
 impl UploadPlan {
+    /// With `all_files`, it keeps those that belong to no video too, and hidden ones.
     #[must_use]
-    pub fn of(files: &[ListedFile]) -> Self {
-        let mut shown: Vec<_> = (0..files.len()).filter(|at| files[*at].is_shown()).collect();
+    pub fn of(files: &[ListedFile], all_files: bool) -> Self {
+        let mut shown: Vec<_> =
+            (0..files.len()).filter(|at| files[*at].is_taken(all_files)).collect();
         shown.sort_by_cached_key(|at| {
             NaturalKey::of(&files[*at].path.with_extension("").to_string_lossy())
         });
@@ -122,7 +132,7 @@ impl UploadPlan {
 
         // Many videos may have one stem, and as many subtitles.
         let mut subtitles_by_stem = BTreeMap::new();
-        for &at in shown.iter().filter(|at| files[**at].is_video()) {
+        for at in recordings(files, &shown) {
             let file = &files[at];
             if exports.contains(file.chosen_folder()) {
                 continue;
@@ -151,13 +161,55 @@ impl UploadPlan {
             });
         }
 
-        let used: BTreeSet<_> = videos
-            .iter()
-            .flat_map(|video| video.subtitles.iter().chain(&video.poster).chain([&video.file]))
-            .collect();
-        shown.retain(|at| !used.contains(at));
-        Self { videos, left_out: shown, exports }
+        let mut plan = Self { videos, exports, ..Self::default() };
+        plan.sort_other_files(files, &shown, all_files);
+        plan
     }
+
+    /// Puts each file that is no video into a group, or leaves it out.
+    fn sort_other_files(&mut self, files: &[ListedFile], shown: &[usize], all_files: bool) {
+        let owners = Owners::new(
+            self.videos.iter().map(|video| (video.file, files[video.file].path.as_path())),
+        );
+        let is_video = BTreeSet::from_iter(self.videos.iter().map(|video| video.file));
+
+        let mut users = BTreeMap::<usize, Vec<usize>>::new();
+        for video in &self.videos {
+            for sidecar in video.subtitles.iter().chain(&video.poster) {
+                users.entry(*sidecar).or_default().push(video.file);
+            }
+        }
+
+        let mut grouping = Grouping::default();
+        for &at in shown.iter().filter(|at| !is_video.contains(at)) {
+            let path = &files[at].path;
+            let videos = BTreeSet::from_iter(
+                owners.of(path).iter().chain(users.get(&at).into_iter().flatten()).copied(),
+            );
+            let is_kept = all_files || (!videos.is_empty() && !may_hold_secrets(path));
+
+            if is_kept && !self.exports.contains(files[at].chosen_folder()) {
+                grouping.add(at, path, &Vec::from_iter(videos));
+            } else {
+                self.left_out.push(at);
+            }
+        }
+        self.groups = grouping.into_groups();
+    }
+}
+
+/// Returns the videos among the files, without proxies and without what only goes with a video.
+fn recordings(files: &[ListedFile], shown: &[usize]) -> Vec<usize> {
+    let mut videos = Vec::from_iter(shown.iter().map(|at| (*at, files[*at].path.as_path())));
+    videos.retain(|(at, _)| files[*at].is_video());
+
+    let proxies = Owners::proxies_among(&videos);
+    let owners = Owners::new(videos.iter().copied().filter(|(at, _)| files[*at].has_video_name()));
+    videos.retain(|(at, path)| {
+        !proxies.contains(at) && (files[*at].has_video_name() || owners.of(path).is_empty())
+    });
+
+    videos.into_iter().map(|(at, _)| at).collect()
 }
 
 /// Returns the listing of every folder on the way to these files.
@@ -179,11 +231,14 @@ mod tests {
     use super::*;
 
     fn plan(paths: &[&str]) -> UploadPlan {
-        UploadPlan::of(&Vec::from_iter(paths.iter().map(|path| ListedFile {
-            path: path.into(),
-            bytes: 1,
-            has_video_type: false,
-        })))
+        UploadPlan::of(
+            &Vec::from_iter(paths.iter().map(|path| ListedFile {
+                path: path.into(),
+                bytes: 1,
+                has_video_type: false,
+            })),
+            false,
+        )
     }
 
     #[test]
@@ -207,7 +262,26 @@ mod tests {
             "d/notes.txt",
         ]);
         assert_eq!(plan.videos, [PlannedVideo { file: 0, subtitles: vec![1, 2], poster: Some(3) }]);
+        assert_eq!(
+            plan.groups,
+            [FileGroup { videos: vec![0], has_previews: false, files: vec![1, 3, 2] }]
+        );
         assert_eq!(plan.left_out, [4]);
+    }
+
+    #[test]
+    fn a_proxy_and_a_cameras_notes_are_no_videos() {
+        let card = plan(&["c/M4ROOT/CLIP/C0001.MP4", "c/M4ROOT/SUB/C0001S03.MP4"]);
+        assert_eq!(
+            card.groups,
+            [FileGroup { videos: vec![0], has_previews: true, files: vec![1] }]
+        );
+
+        let chosen = plan(&["C0001.MP4", "C0001M01.XML"]);
+        assert_eq!(
+            chosen.groups,
+            [FileGroup { videos: vec![0], has_previews: false, files: vec![1] }]
+        );
     }
 
     #[test]

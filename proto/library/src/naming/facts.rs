@@ -15,6 +15,7 @@ use crate::{
     dates::{clues::DateClues, date::RecordedDate},
     field::Field,
     folder::FolderPath,
+    kept::KeptFiles,
     marks::{Mark, check_marks},
 };
 
@@ -130,6 +131,9 @@ pub struct VideoFacts {
     /// of the cut removes this.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cut_from: Option<VideoId>,
+    /// The files that its original was uploaded as. No edit changes them. They need command version 26.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub kept: Option<Box<KeptFiles>>,
 }
 
 impl VideoFacts {
@@ -170,6 +174,7 @@ impl VideoFacts {
     /// When a number, a text or a list is above its limit, or the name of the series is only spaces.
     pub fn check(&self) -> Result<(), Failure> {
         self.all_about().try_for_each(About::check)?;
+        self.kept.as_deref().map_or(Ok(()), KeptFiles::check)?;
         let DateClues { in_path, in_file } = self.date_clues.unwrap_or_default();
         [self.date, self.sidecar_date, in_path, in_file]
             .iter()
@@ -252,6 +257,7 @@ impl VideoFacts {
             date_clues: self.date_clues.or(others.date_clues),
             absent: &self.absent | &others.absent,
             cut_from: self.cut_from.or(others.cut_from),
+            kept: self.kept.or(others.kept),
         }
     }
 }

@@ -221,6 +221,9 @@ pub struct VideoFacts {
     /// The id of the video that this one was cut from, and whose age rating it follows.
     #[prost(string, tag = "22")]
     pub cut_from: ::prost::alloc::string::String,
+    /// Only an upload sets this, and with `pack` it uploads a pack.
+    #[prost(message, optional, boxed, tag = "23")]
+    pub kept: ::core::option::Option<::prost::alloc::boxed::Box<KeptFiles>>,
 }
 /// A part of a video that players offer to skip.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -518,6 +521,73 @@ pub struct DateClues {
     pub in_path: ::core::option::Option<RecordedDate>,
     #[prost(message, optional, tag = "2")]
     pub in_file: ::core::option::Option<RecordedDate>,
+}
+/// The files that the original of a video or of a pack holds.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct KeptFiles {
+    /// The folder that it was in when it got its first files.
+    #[prost(string, tag = "1")]
+    pub origin: ::prost::alloc::string::String,
+    /// The node reads those of a pack from its bytes.
+    #[prost(message, repeated, tag = "2")]
+    pub files: ::prost::alloc::vec::Vec<KeptFile>,
+    /// Absent for a video.
+    #[prost(message, optional, tag = "3")]
+    pub pack: ::core::option::Option<Pack>,
+}
+/// A tar file that is stored like a video, but is in no list.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Pack {
+    /// The videos that its files belong to, at most 1,000. Without any, they are files of a folder.
+    #[prost(string, repeated, tag = "1")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether they are proxies and thumbnails, which go with the uncut video after a trim.
+    #[prost(bool, tag = "2")]
+    pub has_previews: bool,
+}
+/// A file as it was uploaded.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct KeptFile {
+    /// From the top of the library.
+    #[prost(string, tag = "1")]
+    pub path: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub modified_at_ms: u64,
+    /// Absent if the file is the whole original.
+    #[prost(message, optional, tag = "3")]
+    pub part: ::core::option::Option<Extent>,
+    #[prost(bool, tag = "4")]
+    pub is_empty_folder: bool,
+    /// Whether the original was taken out of this file, as a title is out of a disc's image.
+    #[prost(bool, tag = "5")]
+    pub is_container: bool,
+}
+/// A range of an original, and the hash of its bytes.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Extent {
+    #[prost(uint64, tag = "1")]
+    pub offset: u64,
+    #[prost(uint64, tag = "2")]
+    pub bytes: u64,
+    #[prost(bytes = "vec", tag = "3")]
+    pub sha256: ::prost::alloc::vec::Vec<u8>,
+}
+/// A file that the library can return as it was uploaded.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoredFile {
+    /// Of several files that were uploaded under one path, the oldest keeps it, and the others are numbered.
+    #[prost(string, tag = "1")]
+    pub path: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub modified_at_ms: u64,
+    /// The video or the pack whose original has its bytes.
+    #[prost(string, tag = "3")]
+    pub holder: ::prost::alloc::string::String,
+    #[prost(bool, tag = "4")]
+    pub is_in_pack: bool,
+    /// Absent for an empty folder.
+    #[prost(message, optional, tag = "5")]
+    pub extent: ::core::option::Option<Extent>,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -1801,6 +1871,9 @@ pub struct Video {
     /// For operators: those backups, each by its name or else by its place.
     #[prost(string, repeated, tag = "52")]
     pub backups: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Of the uploaded file. Empty for the recording of a stream.
+    #[prost(bytes = "vec", tag = "53")]
+    pub sha256: ::prost::alloc::vec::Vec<u8>,
 }
 /// A cue or a chapter that a search has found.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1882,7 +1955,7 @@ pub struct Languages {
     #[prost(string, optional, tag = "2")]
     pub subtitles: ::core::option::Option<::prost::alloc::string::String>,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Reclaim {
     /// 0 while other videos share its bytes.
     #[prost(uint64, tag = "1")]
@@ -1893,6 +1966,11 @@ pub struct Reclaim {
     /// Whether the caller may purge the video.
     #[prost(bool, optional, tag = "3")]
     pub may_purge: ::core::option::Option<bool>,
+    /// The names of the first few kept files that go with the video, and how many there are.
+    #[prost(string, repeated, tag = "4")]
+    pub files: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(uint64, tag = "5")]
+    pub file_count: u64,
 }
 /// A unique prefix of at least 3 characters of the id, the whole id, the exact title, or the name of the file.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2010,6 +2088,9 @@ pub struct VideoDetail {
     /// Whether it is in the caller's Watch later.
     #[prost(bool, tag = "16")]
     pub is_for_later: bool,
+    /// At most 1,000 of its kept files, for a caller that may change it.
+    #[prost(message, repeated, tag = "17")]
+    pub files: ::prost::alloc::vec::Vec<StoredFile>,
 }
 /// The views of the last year. Days are in UTC, and are counted from 1970-01-01.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -9141,7 +9222,7 @@ pub struct CheckChunksRequest {
     /// Also sum up all chunks that the node has of the asset.
     #[prost(bool, tag = "5")]
     pub with_tally: bool,
-    /// Also report the known state of the chunks in each chunk directory.
+    /// Also report the state of the chunks in each chunk directory. With `deep`, every copy is read.
     #[prost(bool, tag = "6")]
     pub with_dirs: bool,
 }
@@ -9166,6 +9247,9 @@ pub struct CheckChunksResponse {
     pub tally: ::core::option::Option<ChunkTally>,
     #[prost(message, repeated, tag = "4")]
     pub dirs: ::prost::alloc::vec::Vec<DirChunkStates>,
+    /// With `deep` and `with_dirs`: equal for the nodes of one machine.
+    #[prost(string, tag = "5")]
+    pub machine: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DirChunkStates {
@@ -9174,6 +9258,9 @@ pub struct DirChunkStates {
     /// As in CheckChunksResponse. The chunks of a failed directory are unreadable.
     #[prost(bytes = "vec", tag = "2")]
     pub states: ::prost::alloc::vec::Vec<u8>,
+    /// With `deep`: the name of its disk on its machine. Empty if that is not known.
+    #[prost(string, tag = "3")]
+    pub disk: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetCareRequest {
@@ -12393,6 +12480,7 @@ pub struct FindFilesRequest {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FileName {
+    /// Empty for any name.
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
     #[prost(uint64, tag = "2")]
@@ -18721,6 +18809,695 @@ pub mod supervisor_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "vs.v1.Supervisor";
     impl<T> tonic::server::NamedService for SupervisorServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct NameFilesRequest {
+    /// At most 1,000.
+    #[prost(message, repeated, tag = "1")]
+    pub names: ::prost::alloc::vec::Vec<VideoName>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VideoName {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub file: ::core::option::Option<KeptFile>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NameFilesResponse {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PlanFilesRequest {
+    /// The videos that the files belong to. Without any, they are the caller's files of a folder.
+    #[prost(string, repeated, tag = "1")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// At most 1,000.
+    #[prost(message, repeated, tag = "2")]
+    pub files: ::prost::alloc::vec::Vec<LocalFile>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LocalFile {
+    /// Its path in the library. `CheckFiles` uses only its last name.
+    #[prost(string, tag = "1")]
+    pub path: ::prost::alloc::string::String,
+    /// Empty for an empty folder.
+    #[prost(bytes = "vec", tag = "2")]
+    pub sha256: ::prost::alloc::vec::Vec<u8>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PlanFilesResponse {
+    /// One for each file, in their order.
+    #[prost(enumeration = "FilePlan", repeated, tag = "1")]
+    pub plans: ::prost::alloc::vec::Vec<i32>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListFilesRequest {
+    #[prost(string, tag = "1")]
+    pub folder: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StoredFiles {
+    /// Their paths are below the folder.
+    #[prost(message, repeated, tag = "1")]
+    pub files: ::prost::alloc::vec::Vec<StoredFile>,
+    /// The paths of videos whose original was not kept.
+    #[prost(string, repeated, tag = "2")]
+    pub without_original: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CheckFilesRequest {
+    /// At most 1,000.
+    #[prost(message, repeated, tag = "1")]
+    pub files: ::prost::alloc::vec::Vec<LocalFile>,
+    /// Only looks the files up. Those that are found are `UNCHECKED`.
+    #[prost(bool, tag = "2")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FileCheck {
+    /// The file's index in the request.
+    #[prost(uint32, tag = "1")]
+    pub index: u32,
+    #[prost(enumeration = "FileState", tag = "2")]
+    pub state: i32,
+    /// The video or the pack that has its bytes.
+    #[prost(string, tag = "3")]
+    pub holder: ::prost::alloc::string::String,
+    /// Why it is not intact, if the state does not say all.
+    #[prost(string, tag = "4")]
+    pub note: ::prost::alloc::string::String,
+    /// One more than the number of disks that it can lose now. A tier counts as one disk.
+    #[prost(uint32, tag = "5")]
+    pub library_copies: u32,
+    #[prost(bool, tag = "6")]
+    pub is_striped: bool,
+    #[prost(bool, tag = "7")]
+    pub is_in_tier: bool,
+    /// The backups that have it, have passed their last check, and share no disk with the library. Only an operator gets
+    /// their names.
+    #[prost(string, repeated, tag = "8")]
+    pub backups: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// All its independent copies.
+    #[prost(uint32, tag = "9")]
+    pub copies: u32,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum FilePlan {
+    New = 0,
+    Kept = 1,
+    /// The library has other bytes under this path, and keeps them.
+    Changed = 2,
+}
+impl FilePlan {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::New => "FILE_PLAN_NEW",
+            Self::Kept => "FILE_PLAN_KEPT",
+            Self::Changed => "FILE_PLAN_CHANGED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "FILE_PLAN_NEW" => Some(Self::New),
+            "FILE_PLAN_KEPT" => Some(Self::Kept),
+            "FILE_PLAN_CHANGED" => Some(Self::Changed),
+            _ => None,
+        }
+    }
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum FileState {
+    /// The library has it, but could not read all of it now.
+    Unchecked = 0,
+    Intact = 1,
+    Missing = 2,
+    /// It is missing, and the library has other bytes under its name.
+    Different = 3,
+    Damaged = 4,
+    Trashed = 5,
+}
+impl FileState {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unchecked => "FILE_STATE_UNCHECKED",
+            Self::Intact => "FILE_STATE_INTACT",
+            Self::Missing => "FILE_STATE_MISSING",
+            Self::Different => "FILE_STATE_DIFFERENT",
+            Self::Damaged => "FILE_STATE_DAMAGED",
+            Self::Trashed => "FILE_STATE_TRASHED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "FILE_STATE_UNCHECKED" => Some(Self::Unchecked),
+            "FILE_STATE_INTACT" => Some(Self::Intact),
+            "FILE_STATE_MISSING" => Some(Self::Missing),
+            "FILE_STATE_DIFFERENT" => Some(Self::Different),
+            "FILE_STATE_DAMAGED" => Some(Self::Damaged),
+            "FILE_STATE_TRASHED" => Some(Self::Trashed),
+            _ => None,
+        }
+    }
+}
+/// Generated client implementations.
+pub mod files_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct FilesClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl FilesClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> FilesClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> FilesClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            FilesClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Notes the paths under which videos were uploaded. It can be repeated.
+        pub async fn name_files(
+            &mut self,
+            request: impl tonic::IntoRequest<super::NameFilesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::NameFilesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Files/NameFiles");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Files", "NameFiles"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Says which companions the library has already.
+        pub async fn plan_files(
+            &mut self,
+            request: impl tonic::IntoRequest<super::PlanFilesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::PlanFilesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Files/PlanFiles");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Files", "PlanFiles"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists a folder as it was uploaded, with the folders below it.
+        pub async fn list_files(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListFilesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::StoredFiles>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Files/ListFiles");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Files", "ListFiles"));
+            self.inner.server_streaming(req, path, codec).await
+        }
+        /// Finds files by their content, and has the nodes read every copy. Answers once for each file, in any order.
+        pub async fn check_files(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CheckFilesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::FileCheck>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Files/CheckFiles");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Files", "CheckFiles"));
+            self.inner.server_streaming(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod files_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with FilesServer.
+    #[async_trait]
+    pub trait Files: std::marker::Send + std::marker::Sync + 'static {
+        /// Notes the paths under which videos were uploaded. It can be repeated.
+        async fn name_files(
+            &self,
+            request: tonic::Request<super::NameFilesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::NameFilesResponse>,
+            tonic::Status,
+        >;
+        /// Says which companions the library has already.
+        async fn plan_files(
+            &self,
+            request: tonic::Request<super::PlanFilesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::PlanFilesResponse>,
+            tonic::Status,
+        >;
+        /// Server streaming response type for the ListFiles method.
+        type ListFilesStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::StoredFiles, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// Lists a folder as it was uploaded, with the folders below it.
+        async fn list_files(
+            &self,
+            request: tonic::Request<super::ListFilesRequest>,
+        ) -> std::result::Result<tonic::Response<Self::ListFilesStream>, tonic::Status>;
+        /// Server streaming response type for the CheckFiles method.
+        type CheckFilesStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::FileCheck, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// Finds files by their content, and has the nodes read every copy. Answers once for each file, in any order.
+        async fn check_files(
+            &self,
+            request: tonic::Request<super::CheckFilesRequest>,
+        ) -> std::result::Result<tonic::Response<Self::CheckFilesStream>, tonic::Status>;
+    }
+    #[derive(Debug)]
+    pub struct FilesServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> FilesServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for FilesServer<T>
+    where
+        T: Files,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/vs.v1.Files/NameFiles" => {
+                    #[allow(non_camel_case_types)]
+                    struct NameFilesSvc<T: Files>(pub Arc<T>);
+                    impl<T: Files> tonic::server::UnaryService<super::NameFilesRequest>
+                    for NameFilesSvc<T> {
+                        type Response = super::NameFilesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::NameFilesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Files>::name_files(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = NameFilesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Files/PlanFiles" => {
+                    #[allow(non_camel_case_types)]
+                    struct PlanFilesSvc<T: Files>(pub Arc<T>);
+                    impl<T: Files> tonic::server::UnaryService<super::PlanFilesRequest>
+                    for PlanFilesSvc<T> {
+                        type Response = super::PlanFilesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::PlanFilesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Files>::plan_files(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = PlanFilesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Files/ListFiles" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListFilesSvc<T: Files>(pub Arc<T>);
+                    impl<
+                        T: Files,
+                    > tonic::server::ServerStreamingService<super::ListFilesRequest>
+                    for ListFilesSvc<T> {
+                        type Response = super::StoredFiles;
+                        type ResponseStream = T::ListFilesStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListFilesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Files>::list_files(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListFilesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Files/CheckFiles" => {
+                    #[allow(non_camel_case_types)]
+                    struct CheckFilesSvc<T: Files>(pub Arc<T>);
+                    impl<
+                        T: Files,
+                    > tonic::server::ServerStreamingService<super::CheckFilesRequest>
+                    for CheckFilesSvc<T> {
+                        type Response = super::FileCheck;
+                        type ResponseStream = T::CheckFilesStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::CheckFilesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Files>::check_files(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CheckFilesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for FilesServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "vs.v1.Files";
+    impl<T> tonic::server::NamedService for FilesServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

@@ -202,7 +202,7 @@ impl<'a> Upload<'a> {
             description: String::new(),
             tags: BTreeMap::from([(FOLDER_TAG.to_owned(), folder)]),
             size: None,
-            options: TrackOptions { renditions: Vec::new(), keep_original: true },
+            options: TrackOptions { renditions: Vec::new(), keep_original: true, is_pack: false },
             redundancy: Redundancy::Auto,
             on_duplicate: OnDuplicate::Skip,
             offered_sha256: None,

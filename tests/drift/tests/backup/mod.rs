@@ -60,6 +60,7 @@ const NOT_SAVED: &[&[&str]] = &[
         "Dedup",
         "EpochRefCounts",
         "ExpiryQueue",
+        "PacksOfVideo",
         "PlaylistRanks",
         "ProgressByVideo",
         "TombstoneQueue",

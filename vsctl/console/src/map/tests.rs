@@ -117,7 +117,11 @@ impl Census {
                 state,
                 ..Default::default()
             });
-            chunks.dirs.push(v1::DirChunkStates { dir: id, states: chunks.states.clone() });
+            chunks.dirs.push(v1::DirChunkStates {
+                dir: id,
+                states: chunks.states.clone(),
+                disk: String::new(),
+            });
         }
         node.report = Some(v1::NodeReport {
             disks: Some(v1::DisksReport { dirs, ..Default::default() }),

@@ -25,7 +25,7 @@ use vsd_core_state::{
         },
     },
 };
-use vsd_library::videos::find::find_own_video;
+use vsd_library::videos::find::find_own_record;
 use vsd_meta::Meta;
 
 use super::{
@@ -144,7 +144,7 @@ pub(super) fn plan_details(
     caller: &Caller,
     request: v1::RestoreVideoDetailsRequest,
 ) -> Result<(RestoredVideo, Vec<String>), Failure> {
-    let video = find_own_video(view, caller, &request.video)?;
+    let video = find_own_record(view, caller, &request.video)?;
     let mut ids = IdsByName::of(view)?;
 
     let named =

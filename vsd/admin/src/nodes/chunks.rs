@@ -7,7 +7,8 @@
 
 use std::ops::RangeInclusive;
 
-use futures::{Stream, StreamExt, stream};
+use futures::{Stream, StreamExt, future::join_all, stream};
+use vs_client::cli::file_system::machine_name;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -55,6 +56,9 @@ impl AdminService {
         let tally =
             tally.map(|tally| v1::ChunkTally { chunks: tally.chunks, hash_sum: tally.hash_sum });
 
+        if request.deep && request.with_dirs {
+            return Ok(self.check_every_copy(&keys).await);
+        }
         let dirs = if request.with_dirs { self.states_by_dir(&keys) } else { Vec::new() };
 
         let state = |key: ChunkKey| async move {
@@ -73,7 +77,9 @@ impl AdminService {
             .map(result_code)
             .collect::<Vec<_>>();
         tokio::select! {
-            states = states => Ok(v1::CheckChunksResponse { states, node: self.node.0, tally, dirs }),
+            states = states => {
+                Ok(v1::CheckChunksResponse { states, node: self.node.0, tally, dirs, machine: String::new() })
+            }
             _ = closed.wait_for(|closed| *closed) => {
                 Err(Failure::new(ErrorCode::Busy, "this node is stopping"))
             }
@@ -84,9 +90,39 @@ impl AdminService {
         let mut dirs = Vec::new();
         for dir in self.store.dirs() {
             let states = keys.iter().map(|key| result_code(ChunkStore::known_status_in(dir, key)));
-            dirs.push(v1::DirChunkStates { dir: dir.id().0, states: states.collect() });
+            dirs.push(v1::DirChunkStates {
+                dir: dir.id().0,
+                states: states.collect(),
+                disk: String::new(),
+            });
         }
         dirs
+    }
+
+    /// Reads the copies in all directories at once, and names the disk of each.
+    async fn check_every_copy(&self, keys: &[ChunkKey]) -> v1::CheckChunksResponse {
+        let places = &self.store.topology().places;
+        let mut checks = Vec::new();
+        for (dir, place) in self.store.dirs().iter().zip(places) {
+            let disk = if place.is_identified { place.disk_name.clone() } else { String::new() };
+
+            let copies =
+                stream::iter(keys.to_vec()).map(move |key| ChunkStore::check_copy_in(dir, key));
+            let states = copies.buffered(PARALLEL_READS).map(result_code).collect();
+            checks.push(async move {
+                v1::DirChunkStates { dir: dir.id().0, states: states.await, disk }
+            });
+        }
+
+        let dirs = join_all(checks).await;
+        let states = keys.iter().map(|key| result_code(self.store.known_status(key))).collect();
+        v1::CheckChunksResponse {
+            states,
+            node: self.node.0,
+            tally: None,
+            dirs,
+            machine: machine_name(),
+        }
     }
 }
 

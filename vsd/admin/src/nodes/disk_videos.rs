@@ -35,7 +35,7 @@ impl AdminService {
                 continue;
             };
             for video in view.videos_of(id, PAGE_ITEMS_MAX)? {
-                if video.trashed.is_none() && visibility.sees(&video) {
+                if video.trashed.is_none() && visibility.may_be_told_of(&video) {
                     page.items.push(v1::DiskVideo {
                         id: video.id.to_string(),
                         title: video.naming().title,

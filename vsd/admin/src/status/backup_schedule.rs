@@ -4,6 +4,7 @@ use vs_core::error::Failure;
 use vs_wire::v1;
 use vsd_base::system::wall_ms;
 use vsd_cluster::tier::status::bucket_info;
+use vsd_core_catalog::videos::Catalog;
 use vsd_core_state::meta::{
     View,
     table::backup_targets::{BackupTarget, name_of_place},
@@ -35,7 +36,11 @@ pub(crate) fn describe_all(view: &View<'_>) -> Result<Vec<v1::BackupSchedule>, F
 }
 
 /// Lists the backups that are in use, the most recent first, and then the targets that have not finished a run.
-pub(super) fn statuses(view: &View<'_>, now_ms: u64) -> Result<Vec<v1::BackupStatus>, Failure> {
+pub(super) fn statuses(
+    view: &View<'_>,
+    catalog: &Catalog,
+    now_ms: u64,
+) -> Result<Vec<v1::BackupStatus>, Failure> {
     let incarnation = view.cluster()?.map_or(0, |cluster| cluster.incarnation);
     let targets = view.backup_targets()?;
     let backups = view.notes()?.backups;
@@ -49,11 +54,12 @@ pub(super) fn statuses(view: &View<'_>, now_ms: u64) -> Result<Vec<v1::BackupSta
         }
 
         let coverage = backup.trusted_coverage(incarnation);
+        let uncovered = coverage.map(|coverage| view.uncovered(coverage)).transpose()?;
         statuses.push(v1::BackupStatus {
             name: name_of_place(&targets, &backup.place),
             place: backup.place.clone(),
             run_at_ms: backup.run_ms.unwrap_or(0),
-            missing_videos: coverage.map(|coverage| view.count_uncovered(coverage)).transpose()?,
+            missing_videos: uncovered.map(|ids| catalog.tally(&ids).count()),
             is_damaged: backup.damaged_videos > 0,
         });
     }

@@ -209,7 +209,7 @@ pub(super) fn name_scattered(
     for asset in reports.flat_map(|disks| &disks.scattered_assets) {
         let videos = view.videos_of(AssetId(*asset), PAGE_ITEMS_MAX)?;
         if let Some(video) =
-            videos.iter().find(|video| video.trashed.is_none() && visibility.sees(video))
+            videos.iter().find(|video| video.trashed.is_none() && visibility.may_be_told_of(video))
         {
             names.insert(*asset, format!("{} ({})", video.naming().title, video.id.short()));
         }

@@ -126,7 +126,7 @@ impl AdminService {
             status.disk_survival = survival.map(|it| format!("{videos} {it}")).unwrap_or_default();
         }
         if caller.has(Scope::Operate) {
-            status.backups = backup_schedule::statuses(&view, wall_ms())?;
+            status.backups = backup_schedule::statuses(&view, &catalog, wall_ms())?;
             problems.extend(problems_for_admins(&view, &catalog)?);
             let members = status.nodes.iter().filter(|node| !node.is_removed());
             problems.extend(members.filter_map(problems::of_given_up));
@@ -210,7 +210,8 @@ impl AdminService {
             for (name, count) in
                 [(name, usage.listed), (VideoStatus::Trashed.name(), usage.trashed)]
             {
-                if count > 0 {
+                // A pack is no video, but its damage must show wherever that of a video does.
+                if count > 0 && (!asset.is_pack || name == v1::Video::DAMAGED) {
                     *counts.entry(name).or_default() += u64::from(count);
                 }
             }
@@ -229,7 +230,7 @@ impl AdminService {
                     issues.damaged_in_trash.extend(
                         videos
                             .iter()
-                            .filter(|video| visibility.sees(video))
+                            .filter(|video| visibility.may_be_told_of(video))
                             .map(|video| video.id.short()),
                     );
                 }
@@ -239,7 +240,9 @@ impl AdminService {
                     issues.damaged_titles.extend(
                         videos
                             .into_iter()
-                            .filter(|video| video.trashed.is_none() && visibility.sees(video))
+                            .filter(|video| {
+                                video.trashed.is_none() && visibility.may_be_told_of(video)
+                            })
                             .map(|video| video.naming().title),
                     );
                 }

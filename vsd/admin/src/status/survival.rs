@@ -52,7 +52,8 @@ pub(crate) fn problem(
     let mut ids = Vec::new();
     for asset in &repair.assets_short_of_nodes {
         let videos = view.videos_of(AssetId(*asset), PAGE_ITEMS_MAX)?;
-        let shown = videos.iter().find(|video| video.trashed.is_none() && visibility.sees(video));
+        let shown =
+            videos.iter().find(|video| video.trashed.is_none() && visibility.may_be_told_of(video));
         ids.extend(shown.map(|video| video.id.short()));
     }
 

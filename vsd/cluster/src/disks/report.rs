@@ -7,7 +7,7 @@ use std::{
 
 use vs_core::id::{AssetId, DirId};
 use vs_wire::v1::{self, DiskState};
-use vsd_core_catalog::videos::Catalog;
+use vsd_core_catalog::videos::{Catalog, VideoTally};
 use vsd_core_engine::{
     copies::{
         census::AssetCopies,
@@ -26,9 +26,9 @@ const NAMED_ASSETS_MAX: usize = 5;
 #[derive(Clone, Debug, Default)]
 pub(super) struct VideoCounts {
     /// For each directory, the videos that no other disk and no other node can make whole.
-    sole: BTreeMap<usize, u64>,
-    degraded: u64,
-    scattered: u64,
+    sole: BTreeMap<usize, VideoTally>,
+    degraded: VideoTally,
+    scattered: VideoTally,
     scattered_assets: Vec<u64>,
     /// The copies beyond the first of each chunk.
     extra_copies: u64,
@@ -48,16 +48,18 @@ impl VideoCounts {
         for (id, asset, usage) in catalog.assets() {
             let Some(copies) = assets.get(&id) else { continue };
             let videos = u64::from(usage.listed);
-            counts.degraded += if copies.is_degraded && !asset.is_damaged { videos } else { 0 };
+            if copies.is_degraded && !asset.is_damaged {
+                counts.degraded.add(videos, asset.is_pack);
+            }
 
             if asset.spare_members == Some(0) {
                 if copies.is_scattered && videos > 0 {
-                    counts.scattered += videos;
+                    counts.scattered.add(videos, asset.is_pack);
                     counts.scattered_assets.push(id.0);
                     counts.scattered_assets.truncate(NAMED_ASSETS_MAX);
                 }
                 for dir in &copies.sole_dirs {
-                    *counts.sole.entry(*dir).or_default() += videos;
+                    counts.sole.entry(*dir).or_default().add(videos, asset.is_pack);
                 }
             }
         }
@@ -94,7 +96,9 @@ pub(super) fn describe(
             damaged_chunks: store.unrepaired_chunks(dir),
             healed_chunks: dir.counters.healed.load(Relaxed),
             sole_videos: match &counts {
-                Some(counts) if !view.is_lost => Some(counts.sole.get(&at).copied().unwrap_or(0)),
+                Some(counts) if !view.is_lost => {
+                    Some(counts.sole.get(&at).map_or(0, |sole| sole.count()))
+                }
                 _ => None,
             },
         });
@@ -114,8 +118,8 @@ pub(super) fn describe(
             .filter(|copies| *copies != Copies::Unset)
             .map(|copies| copies.count() as u64),
         is_counted: counts.is_some(),
-        degraded_videos: counted.degraded,
-        scattered_videos: counted.scattered,
+        degraded_videos: counted.degraded.count(),
+        scattered_videos: counted.scattered.count(),
         scattered_assets: counted.scattered_assets,
         mirror_bytes: mirror_bytes.try_into().unwrap_or(chunk_bytes),
         gathers: false,

@@ -53,6 +53,34 @@ pub struct ChunkQueryClient {
     lookup_timeout: Duration,
 }
 
+/// A copy of a chunk that its node has tried to read.
+#[derive(Clone, Debug)]
+pub struct CheckedCopy {
+    pub chunk: ChunkHash,
+    pub disk: Disk,
+    pub state: ReplicaState,
+}
+
+/// A disk in the cluster. Several nodes of one machine may share it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Disk {
+    pub machine: String,
+    /// The names of its devices, joined by `+`. Empty if they are not known, and so may be any of its machine.
+    pub name: String,
+}
+
+impl Disk {
+    /// Whether the loss of one device may take both.
+    #[must_use]
+    pub fn may_fail_with(&self, other: &Self) -> bool {
+        let is_unknown = self.name.is_empty() || other.name.is_empty();
+        let shares_device =
+            self.name.split('+').any(|own| other.name.split('+').any(|device| device == own));
+
+        self.machine == other.machine && (is_unknown || shares_device)
+    }
+}
+
 #[derive(Clone, Debug)]
 enum NodeConnection {
     Connected(Client),
@@ -81,7 +109,7 @@ impl ChunkQueryClient {
         let batch_max = if query.verify_data { READ_BATCH_MAX } else { LOOKUP_BATCH_MAX };
         let mut statuses = Vec::with_capacity(hashes.len());
         for some in hashes.chunks(batch_max) {
-            match self.send_query(query, addr, some).await.map(|response| response.states) {
+            match self.send_query(query, addr, some, false).await.map(|response| response.states) {
                 Ok(states) if states.len() == some.len() => {
                     statuses.extend(states.iter().map(|state| replica_state((*state).into())))
                 }
@@ -97,10 +125,47 @@ impl ChunkQueryClient {
         statuses
     }
 
+    /// Has the node at `addr` read every copy of these chunks that it has.
+    ///
+    /// # Errors
+    /// When it does not answer for all of them. The text says why.
+    #[boxed]
+    pub async fn check_copies(
+        &self,
+        node: NodeId,
+        addr: &str,
+        asset: AssetId,
+        hashes: &[ChunkHash],
+    ) -> Result<Vec<CheckedCopy>, String> {
+        let query = ChunkQuery { node, asset, log_index: 0, verify_data: true };
+        let mut copies = Vec::new();
+        for some in hashes.chunks(READ_BATCH_MAX) {
+            let response = self.send_query(query, addr, some, true).await;
+            let response = response.inspect_err(|_| self.mark_unreachable(addr))?;
+            if response.machine.is_empty() {
+                return Err("it runs an older release".to_owned());
+            }
+
+            for dir in response.dirs {
+                let disk = Disk { machine: response.machine.clone(), name: dir.disk };
+                for (chunk, state) in some.iter().zip(dir.states) {
+                    copies.push(CheckedCopy {
+                        chunk: *chunk,
+                        disk: disk.clone(),
+                        state: replica_state(state.into()),
+                    });
+                }
+            }
+        }
+
+        copies.retain(|copy| copy.state != ReplicaState::Missing);
+        Ok(copies)
+    }
+
     /// The tally of the asset on the node at `addr`, if it gives one.
     #[boxed]
     pub(crate) async fn query_tally(&self, query: ChunkQuery, addr: &str) -> Option<ChunkTally> {
-        let response = self.send_query(query, addr, &[]).await;
+        let response = self.send_query(query, addr, &[], false).await;
         let tally = response.inspect_err(|_| self.mark_unreachable(addr)).ok()?.tally?;
         Some(ChunkTally { chunks: tally.chunks, hash_sum: tally.hash_sum })
     }
@@ -111,6 +176,7 @@ impl ChunkQueryClient {
         query: ChunkQuery,
         addr: &str,
         hashes: &[ChunkHash],
+        with_dirs: bool,
     ) -> Result<v1::CheckChunksResponse, String> {
         let ChunkQuery { node, asset, log_index: index, verify_data: deep } = query;
         let client = self.client(addr).await?;
@@ -122,14 +188,8 @@ impl ChunkQueryClient {
         } else {
             self.lookup_timeout
         };
-        let request = v1::CheckChunksRequest {
-            asset: asset.0,
-            hashes,
-            index,
-            deep,
-            with_tally,
-            with_dirs: false,
-        };
+        let request =
+            v1::CheckChunksRequest { asset: asset.0, hashes, index, deep, with_tally, with_dirs };
 
         match timeout(deadline, client.admin().check_chunks(request)).await {
             Ok(Ok(answer)) => match answer.into_inner() {

@@ -162,6 +162,7 @@ impl Clipper {
                 .marks
                 .as_deref()
                 .map(|marks| kept_marks(kept.unwrap_or(whole), marks)),
+            kept: None,
             ..video.facts.clone()
         };
         keep_date(&mut facts, video, &asset);

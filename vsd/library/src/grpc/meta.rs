@@ -56,10 +56,13 @@ impl meta_server::Meta for Adapter {
             } else {
                 self.library.detail(&call.caller, &request.video, consistency).await?
             };
-            if request.with_audience {
+            // A pack has neither viewers nor views.
+            let is_video = detail.video.as_ref().is_some_and(|video| !video.is_pack());
+            if request.with_audience && is_video {
                 self.library.add_audience(&call.caller, &mut detail)?;
             }
             if request.with_view_history
+                && is_video
                 && let Some(video) = detail.video.as_ref()
             {
                 detail.view_history = self.library.view_history(&call.caller, video.video_id()?)?;

@@ -1,6 +1,7 @@
-//! The gRPC services `Meta`, `Library`, `Playlists`, `Upload` and `Clips`.
+//! The gRPC services `Meta`, `Library`, `Files`, `Playlists`, `Upload` and `Clips`.
 
 mod clips;
+mod files;
 mod library;
 mod meta;
 mod playlists;
@@ -12,11 +13,14 @@ use tonic::service::Routes;
 use vsd_meta::Meta;
 
 use crate::{
-    clip::service::Clipper, thumbnails::service::Thumbnails, upload::sessions::Uploader,
-    videos::service::Library,
+    clip::service::Clipper,
+    kept::check::FileChecker,
+    thumbnails::service::Thumbnails,
+    upload::sessions::Uploader,
+    videos::{reader::NodeReader, service::Library},
 };
 
-/// Adds the five services to the routes of the node.
+/// Adds the six services to the routes of the node.
 pub fn add_routes(
     routes: Routes,
     meta: &Meta,
@@ -24,9 +28,15 @@ pub fn add_routes(
     thumbnails: &Arc<Thumbnails>,
     uploader: &Uploader,
     clipper: &Arc<Clipper>,
+    reader: &Arc<NodeReader>,
 ) -> Routes {
     let routes = meta::add_routes(routes, meta.clone(), library.clone());
     let routes = library::add_routes(routes, library.clone(), thumbnails.clone());
+    let routes = files::add_routes(
+        routes,
+        library.clone(),
+        FileChecker::new(library.clone(), reader.clone()),
+    );
     let routes = playlists::add_routes(routes, library.clone());
     let routes = clips::add_routes(routes, clipper.clone());
     upload::add_routes(routes, uploader.clone())

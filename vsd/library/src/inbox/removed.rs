@@ -98,7 +98,7 @@ fn videos_with_bytes(
     owner: Option<AccountId>,
     sha256: Hash,
 ) -> Result<Vec<VideoRecord>, Failure> {
-    let options = TrackOptions { renditions: Vec::new(), keep_original: true };
+    let options = TrackOptions { renditions: Vec::new(), keep_original: true, is_pack: false };
     let Some(asset) = view.asset_with_content(&sha256, &options)? else { return Ok(Vec::new()) };
 
     let mut videos = view.videos_of(asset.id, PAGE_ITEMS_MAX)?;

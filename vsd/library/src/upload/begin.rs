@@ -27,6 +27,7 @@ use vsd_meta::service::cluster_view::disk_usage;
 
 use super::{
     listing::{exported_video, rules_for},
+    packs::begin_if_pack,
     sessions::Uploader,
 };
 use crate::saved_facts::facts_of;
@@ -84,7 +85,7 @@ pub(super) fn begin_command(
         });
     }
 
-    Ok(UploadBegin {
+    let mut begin = UploadBegin {
         keeps_unplayable: request.keep_unplayable && !request.drop_original,
         listing,
         upload: described.upload,
@@ -99,6 +100,7 @@ pub(super) fn begin_command(
         options: TrackOptions {
             renditions,
             keep_original: !request.drop_original || repairs_original,
+            is_pack: false,
         },
         redundancy: described.redundancy,
         on_duplicate,
@@ -106,8 +108,10 @@ pub(super) fn begin_command(
         file_modified_ms: Some(request.file_modified_ms).filter(|ms| *ms > 0),
         offered_sha256: offered_sha256.map_err(|error| invalid(error.to_string()))?,
         tus_metadata: request.tus_metadata,
-        repairs: repaired.map(|old| old.id),
-    })
+        repairs: repaired.as_ref().map(|old| old.id),
+    };
+    begin_if_pack(&mut begin, repaired.as_ref())?;
+    Ok(begin)
 }
 
 /// Refuses an upload that has to wait for the earlier files of its batch: a duplicate, since the batch may yet stop, and

@@ -57,7 +57,10 @@ impl Uploader {
         tail: Option<Tail>,
     ) {
         let mut state = lock(&live.head_start);
-        if self.is_stopping() || !matches!(*state, HeadStartState::NotTried) {
+        if self.is_stopping()
+            || record.options.is_pack
+            || !matches!(*state, HeadStartState::NotTried)
+        {
             return;
         }
         if !self.has_room_for_head_start(bytes) {

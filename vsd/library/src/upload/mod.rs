@@ -23,6 +23,7 @@ pub mod handle;
 mod head_start;
 pub(crate) mod host;
 pub(crate) mod listing;
+pub(crate) mod packs;
 mod running_proofs;
 mod service;
 pub mod sessions;

@@ -34,6 +34,7 @@ use super::{
     begin::{
         access_of, begin_command, check_can_begin, check_can_begin_in_advance, invalid, upload_id,
     },
+    packs::check_videos_of_pack,
     sessions::Uploader,
 };
 use crate::ages::update_ages_for_new;
@@ -64,6 +65,7 @@ impl Uploader {
         request: v1::BeginRequest,
         access: VideoAccess,
     ) -> Result<v1::Session, Failure> {
+        check_videos_of_pack(self.meta(), &call.caller, &request).await?;
         if !self.options().roles.contains(&Role::Uploader) {
             return self.begin_elsewhere(call, request).await;
         }

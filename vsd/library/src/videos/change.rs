@@ -30,8 +30,9 @@ use vsd_core_state::{
 };
 
 use super::{
-    find::{asset_of, find_own_video, find_video},
+    find::{asset_of, find_own_record, find_own_video, find_video},
     folders::check_move,
+    packs::{add_files_that_go, check_may_change_pack},
     service::Library,
 };
 use crate::ages::{AgeCause, heirs_of_age, update_ages_or_warn};
@@ -159,8 +160,9 @@ impl Edit {
         if let Some(marks) = &mut self.facts.marks {
             fit_marks(marks, asset_of(view, record)?.duration_ms())?;
         }
-        // Only other content changes this.
+        // Only other content changes these.
         self.facts.replaced_ms = None;
+        self.facts.kept = None;
         if !self.is_restore && !self.patch.clear.contains(&Field::Kind) {
             self.facts.kind = self.facts.kind.or(self.implied_kind(record));
         }
@@ -280,7 +282,13 @@ impl Library {
             return Ok(self.changed_video(&call.caller, response).await?.unwrap_or_default());
         }
 
-        let record = find_own_video(&state.view(), &call.caller, name)?;
+        let record = match change {
+            Change::Edit(_) => find_own_video(&state.view(), &call.caller, name)?,
+            _ => find_own_record(&state.view(), &call.caller, name)?,
+        };
+        if record.is_pack() {
+            check_may_change_pack(&state.view(), &call.caller, &record)?;
+        }
         if is_purge && !call.caller.controls(&record.access) {
             let what = "editors can only permanently delete their own uploads";
             return Err(Failure::new(ErrorCode::Denied, what).hint(
@@ -381,7 +389,7 @@ impl Library {
 
         // Others may have changed or purged it since, so the revision is that of this change.
         let visibility = Visibility::new(&state.view(), caller)?;
-        let described = match record.filter(|record| visibility.sees(record)) {
+        let described = match record.filter(|record| record.is_pack() || visibility.sees(record)) {
             Some(record) => self.describe_changed(&state.view(), caller, &record)?,
             None => v1::Video { id: video.to_string(), ..v1::Video::default() },
         };
@@ -400,14 +408,11 @@ impl Library {
         let is_shared = view.videos_of(record.asset, 2)?.len() > 1;
         let bytes = if is_shared { 0 } else { video.physical_bytes };
         let delay_ms = view.setting(SettingName::DropDelay)?;
-        Ok(v1::Video {
-            reclaim: Some(v1::Reclaim {
-                bytes,
-                delay_ms,
-                may_purge: Some(caller.controls(&record.access)),
-            }),
-            ..video
-        })
+        let may_purge = Some(caller.controls(&record.access));
+
+        let mut reclaim = v1::Reclaim { bytes, delay_ms, may_purge, ..v1::Reclaim::default() };
+        add_files_that_go(view, record, &mut reclaim)?;
+        Ok(v1::Video { reclaim: Some(reclaim), ..video })
     }
 }
 

@@ -35,6 +35,7 @@ use super::{
     audience::audience_of,
     find::{VideoRef, asset_for, asset_of, find_video, find_video_among},
     lookup::PlayableVideo,
+    packs::{files_of, find_pack},
     redundancy::{DAMAGE_ADVICE, PolicyContext, describe_scheme},
     service::Library,
     view_history::week_views,
@@ -161,6 +162,7 @@ impl Library {
             about: record.facts.about.clone().map(|about| (*about).into()),
             about_series: record.facts.about_series.clone().map(|about| (*about).into()),
             marks: marks_to_wire(&record, &asset),
+            files: files_of(&view, caller, &record)?.into_iter().map(Into::into).collect(),
             is_for_later: is_in_own(&view, caller, PlaylistKind::WatchLater, record.id)?,
         };
         self.take_progress_of_copies(caller, detail.video.iter_mut().collect()).await?;
@@ -176,6 +178,12 @@ impl Library {
         name: &str,
     ) -> Result<VideoRecord, Failure> {
         let exact = find_video_among(&state.view(), caller, name, Some(&[]));
+        if exact.is_err()
+            && let Some(pack) = find_pack(&state.view(), caller, name)?
+        {
+            return Ok(pack);
+        }
+
         let is_sure = exact.as_ref().is_ok_and(|video| !video.is_only_stored_as(name));
         if is_sure || caller.is_guest() || name.parse::<VideoId>().is_ok() {
             return exact;
@@ -237,11 +245,8 @@ impl Library {
         };
 
         let naming = record.naming();
-        let settings = context
-            .caller
-            .may_change(&record.access)
-            .then(|| settings_of(view, record, &naming))
-            .transpose()?;
+        let is_editable = record.is_pack() || context.caller.may_change(&record.access);
+        let settings = is_editable.then(|| settings_of(view, record, &naming)).transpose()?;
         let stored_title = Some(&record.title).filter(|stored| **stored != naming.title);
         let recorded = self.date_of(record, &asset);
         let favourites = view.favourites_of(record.id)?;
@@ -249,6 +254,7 @@ impl Library {
         let tags = record.tags.iter();
         let video = v1::Video {
             is_unchanged: false,
+            sha256: asset.sha256.map(|hash| hash.0.to_vec()).unwrap_or_default(),
             is_backed_up: !backups.is_empty(),
             backups: if context.caller.has(Scope::Operate) { backups } else { Vec::new() },
             id: record.id.to_string(),

@@ -5,9 +5,10 @@ use std::{ops::Range, sync::Arc};
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt};
 use vs_core::{
-    error::Failure,
+    error::{ErrorCode, Failure},
     manifest::{Track, TrackKind},
 };
+use vs_library::kept::Extent;
 use vsd_core_media::location::{Blanks, NotesEraser, find_location, without_positions};
 use vsd_core_state::access::caller::Caller;
 
@@ -19,6 +20,8 @@ pub struct Download<'a> {
     pub media: &'a Arc<Media>,
     pub track: &'a Track,
     blanks: Arc<Blanks>,
+    /// The part of the track that is the file.
+    pub extent: Extent,
 }
 
 impl<'a> Download<'a> {
@@ -29,10 +32,12 @@ impl<'a> Download<'a> {
         track: &'a Track,
         caller: &Caller,
     ) -> Result<Self, Failure> {
+        let extent = Extent { offset: 0, bytes: track.bytes, sha256: track.sha256 };
+
         // The recording of a stream has only what the node has put into it.
         let is_uploaded = track.kind == TrackKind::Original && media.recording().is_none();
         if !is_uploaded || caller.gets_location() {
-            return Ok(Self { media, track, blanks: Arc::default() });
+            return Ok(Self { media, track, blanks: Arc::default(), extent });
         }
 
         let read = |range| async move {
@@ -41,12 +46,24 @@ impl<'a> Download<'a> {
         let search =
             || async { find_location(&track.codec, track.bytes, read).await.map(Arc::new) };
         let blanks = media.location.get_or_try_init(search).await?.clone();
-        Ok(Self { media, track, blanks })
+        Ok(Self { media, track, blanks, extent })
+    }
+
+    /// Returns a kept file, for a caller that gets the files of this video or pack.
+    ///
+    /// # Errors
+    /// When the original is gone.
+    pub fn of_kept(media: &'a Arc<Media>, extent: Extent) -> Result<Self, Failure> {
+        let original =
+            media.first(TrackKind::Original).filter(|track| extent.range().end <= track.bytes);
+        let track =
+            original.ok_or_else(|| Failure::new(ErrorCode::NotFound, "the file was replaced"))?;
+        Ok(Self { media, track, blanks: Arc::default(), extent })
     }
 
     /// What tells these bytes from all others, for caches and for resumed downloads.
     pub fn version(&self) -> String {
-        let sha256 = self.track.sha256;
+        let sha256 = self.extent.sha256;
         if self.blanks.is_empty() {
             sha256.to_string()
         } else {
@@ -56,6 +73,7 @@ impl<'a> Download<'a> {
 
     pub fn read(&self, range: Range<u64>) -> ByteStream {
         let blanks = self.blanks.clone();
+        let range = range.start + self.extent.offset..range.end + self.extent.offset;
         let mut offset = range.start;
         let blank = move |stored: Bytes| {
             let bytes = blanks.apply(offset, stored);

@@ -16,6 +16,8 @@ use vsd_core_state::{
     },
 };
 
+use super::packs::find_pack;
+
 /// How a caller refers to a video.
 #[derive(Clone, Copy, Debug)]
 pub enum VideoRef<'a> {
@@ -135,6 +137,15 @@ pub fn find_own_video<'a>(
     Ok(video)
 }
 
+/// Finds a video like [`find_own_video`], or else a pack whose files the caller gets.
+pub fn find_own_record(
+    view: &View<'_>,
+    caller: &Caller,
+    name: &str,
+) -> Result<VideoRecord, Failure> {
+    find_pack(view, caller, name)?.map_or_else(|| find_own_video(view, caller, name), Ok)
+}
+
 pub(super) fn check_may_change(caller: &Caller, video: &VideoRecord) -> Result<(), Failure> {
     caller.require(Need::Scope(Scope::Upload))?;
 
@@ -217,13 +228,20 @@ pub fn find_own_channel(
     Ok(channel)
 }
 
-/// Whether a caller may see a video with this content.
+/// Whether a caller may see a video with this content, or gets a pack with it.
 pub fn may_read_asset(view: &View<'_>, caller: &Caller, asset: AssetId) -> Result<bool, Failure> {
     if caller.has(Scope::Operate) {
         return Ok(true);
     }
     let visibility = Visibility::new(view, caller)?;
-    Ok(view.videos_of(asset, PAGE_ITEMS_MAX)?.iter().any(|video| visibility.sees(video)))
+    for record in view.videos_of(asset, PAGE_ITEMS_MAX)? {
+        if visibility.sees(&record)
+            || (record.is_pack() && visibility.gets_files_of(view, caller, &record)?)
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// The content of a video, with the tracks that its viewers get.

@@ -279,6 +279,14 @@ fn plan_rename(
             plan.of_hidden.compare(before, after);
         }
     }
+
+    // A pack opens to nobody, wherever it is.
+    for pack in catalog.packs().filter(|pack| rename.includes(pack.owner)) {
+        if let Some(folder) = rename.new_path(&pack.folder) {
+            FolderPath::parse(folder.as_str())?;
+            plan.videos.push(pack.id);
+        }
+    }
     Ok(plan)
 }
 

@@ -41,7 +41,7 @@ impl Library {
 
             let sha256 = asset.sha256.map(|hash| hash.to_string()).unwrap_or_default();
             for video in view.videos_of(id, PAGE_ITEMS_MAX)? {
-                if visibility.sees(&video) {
+                if visibility.may_be_told_of(&video) {
                     page.items.push(v1::HealableVideo {
                         id: video.id.to_string(),
                         asset: id.0,

@@ -63,7 +63,7 @@ impl Library {
                 };
 
                 for WantedFile { index, name, room } in same_size {
-                    if *name == record.file_name && *room > 0 {
+                    if (name.is_empty() || *name == record.file_name) && *room > 0 {
                         *room -= 1;
                         let folder = video.folder.as_str().to_owned();
                         found.push(v1::FoundFile {

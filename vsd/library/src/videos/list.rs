@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use prost::Message;
 use vs_core::{
     error::{ErrorCode, Failure},
+    hash::Hash,
     id::VideoId,
     limit::PAGE_ITEMS_MAX,
     text::fold,
@@ -15,6 +16,7 @@ use vsd_base::{
     boxed,
     rpc::{check_limit, page_start},
 };
+use vsd_core_catalog::videos::{Catalog, PackSummary};
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
@@ -24,7 +26,9 @@ use vsd_core_state::{
 };
 use vsd_meta::service::StateRead;
 
-use super::{describe::video_status, find::find_video, service::Library};
+use super::{
+    describe::video_status, find::find_video, packs::is_listed_in_trash, service::Library,
+};
 
 /// Longest page, in bytes: descriptions may be long, and a message may not.
 pub const PAGE_BYTES_MAX: usize = 4 << 20;
@@ -177,7 +181,9 @@ impl Library {
 
             for record in &records {
                 cursor.advance(record);
-                if !visibility.sees(record) {
+                if !visibility.sees(record)
+                    && !is_listed_in_trash(&view, &visibility, caller, record)?
+                {
                     continue;
                 }
                 let (video, _) = self.describe(&view, record, &context)?;
@@ -211,9 +217,19 @@ impl Library {
         let visibility = Visibility::new(&state.view(), caller)?;
         let is_only_trash = statuses.0.iter().eq([&VideoStatus::Trashed]);
         let prefix = fold(&request.title_prefix);
-        let mut found = Vec::new();
+        // A hash is in no text, and finds the videos that have the file or keep it as a companion.
+        let (hashes, words): (Vec<_>, Vec<_>) =
+            request.words.iter().cloned().partition(|word| word.parse::<Hash>().is_ok());
+        let mut holders = Vec::new();
+        for sha256 in hashes.iter().flat_map(|word| word.parse()) {
+            holders.push(videos_with_file(&state.view(), &catalog, caller, sha256)?);
+        }
 
-        for entry in catalog.search(&request.words, &visibility, after) {
+        let mut found = Vec::new();
+        for entry in catalog.search(&words, &visibility, after) {
+            if !holders.iter().all(|videos| videos.contains(&entry.id)) {
+                continue;
+            }
             if !prefix.is_empty() && !entry.title_starts_with(&prefix) {
                 continue;
             }
@@ -236,6 +252,40 @@ impl Library {
                 break;
             }
         }
+
+        let has_text =
+            !(request.words.is_empty() && prefix.is_empty() && request.id_prefix.is_empty());
+        if statuses.include(VideoStatus::Trashed) && !has_text {
+            let is_later =
+                |pack: &&PackSummary| after.is_none_or(|after| pack.position.key() > after.key());
+            for pack in catalog.packs().filter(|pack| pack.trashed_at.is_some()).filter(is_later) {
+                if let Some(pack) = state.view().video(pack.id)?
+                    && is_listed_in_trash(&state.view(), &visibility, caller, &pack)?
+                {
+                    found.push(pack);
+                }
+            }
+            found.sort_by_key(|record| record.position().key());
+            found.truncate(count);
+        }
         Ok((state, found))
     }
+}
+
+/// Returns the videos that were uploaded as this file, and those that keep it if the caller gets their files.
+fn videos_with_file(
+    view: &View<'_>,
+    catalog: &Catalog,
+    caller: &Caller,
+    sha256: Hash,
+) -> Result<BTreeSet<VideoId>, Failure> {
+    let mut keeping = BTreeSet::new();
+    for id in catalog.kept.with_part(sha256) {
+        keeping.insert(id);
+        keeping.extend(view.video(id)?.iter().flat_map(VideoRecord::videos_of_pack));
+    }
+
+    keeping.retain(|id| catalog.video(*id).is_some_and(|video| caller.may_change(&video.access)));
+    keeping.extend(catalog.videos_of_file(sha256).map(|video| video.id));
+    Ok(keeping)
 }

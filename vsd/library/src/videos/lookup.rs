@@ -2,7 +2,10 @@
 
 use std::time::Duration;
 
-use vs_core::{error::Failure, id::VideoId};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::VideoId,
+};
 use vs_wire::v1::Consistency;
 use vsd_base::boxed;
 use vsd_core_media::packaging::presentation::Presentation;
@@ -14,7 +17,8 @@ use vsd_meta::service::StateRead;
 
 use super::{
     find::{
-        VideoRef, asset_of, asset_with, check_may_change, find_own_video, find_playable, find_video,
+        VideoRef, asset_of, asset_with, check_may_change, find_own_record, find_own_video,
+        find_playable, find_video,
     },
     reader::OpenVideo,
     service::Library,
@@ -103,6 +107,18 @@ impl LibraryState {
         let video = find_video(&self.0.view(), caller, name)?;
         let asset = asset_of(&self.0.view(), &video)?;
         Ok(PlayableVideo { video, asset, state: self.0 })
+    }
+
+    /// Finds a video or a pack outside the trash whose kept files the caller gets.
+    pub fn find_holder(self, caller: &Caller, id: VideoId) -> Result<PlayableVideo, Failure> {
+        let state = self.0;
+        let video = find_own_record(&state.view(), caller, &id.to_string())?;
+        if video.trashed.is_some() {
+            return Err(Failure::new(ErrorCode::NotFound, "the file is in the trash"));
+        }
+
+        let asset = asset_of(&state.view(), &video)?;
+        Ok(PlayableVideo { video, asset, state })
     }
 
     /// Finds a video that the caller may see and that is not in the trash.

@@ -27,6 +27,7 @@ pub mod lookup;
 mod lost_uploads;
 pub(crate) mod manifest;
 pub mod media;
+pub mod packs;
 mod piece_waits;
 pub mod playbacks;
 mod playlist_changes;

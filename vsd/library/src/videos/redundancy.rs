@@ -32,6 +32,7 @@ use vsd_core_state::{
 
 use super::{
     find::{asset_of, find_own_content, find_video},
+    packs::find_pack,
     service::Library,
 };
 use crate::upload::begin::find_redundancy;
@@ -367,7 +368,11 @@ impl Library {
         let mut answer =
             v1::ListRedundancyResponse { age_ms, ..v1::ListRedundancyResponse::default() };
         if !request.video.is_empty() {
-            answer.items.push(of(&find_video(&view, caller, &request.video)?)?);
+            let record = match find_pack(&view, caller, &request.video)? {
+                Some(pack) => pack,
+                None => find_video(&view, caller, &request.video)?,
+            };
+            answer.items.push(of(&record)?);
             return Ok(answer);
         }
 

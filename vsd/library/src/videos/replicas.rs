@@ -41,15 +41,15 @@ use super::service::Library;
 pub const NODE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A group with its misplaced replicas.
-struct PlacedGroup {
-    group: ChunkGroup,
-    misplaced: Vec<MisplacedReplica>,
+pub(crate) struct PlacedGroup {
+    pub(crate) group: ChunkGroup,
+    pub(crate) misplaced: Vec<MisplacedReplica>,
     /// Whether the group belongs to an unfinished rendition, which the video can do without.
-    is_draft: bool,
+    pub(crate) is_draft: bool,
 }
 
 impl PlacedGroup {
-    fn placing<'a>(&'a self, layout: &'a Layout) -> GroupPlacement<'a> {
+    pub(crate) fn placing<'a>(&'a self, layout: &'a Layout) -> GroupPlacement<'a> {
         GroupPlacement {
             group: &self.group,
             placed_layout: layout,
@@ -221,7 +221,7 @@ fn has_whole_mirror(info: &v1::NodeInfo) -> bool {
     })
 }
 
-fn may_answer(info: &v1::NodeInfo) -> bool {
+pub(crate) fn may_answer(info: &v1::NodeInfo) -> bool {
     !matches!(info.status(), NodeState::Down | NodeState::Out)
 }
 

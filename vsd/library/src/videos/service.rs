@@ -28,7 +28,7 @@ use super::{
 /// cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Library {
-    pub(super) meta: Meta,
+    pub(crate) meta: Meta,
     /// Writes the chunks of subtitles and posters that are added later.
     pub(super) host: Arc<DaemonHost>,
     views: ViewCounter,

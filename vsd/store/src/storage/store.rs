@@ -418,6 +418,19 @@ impl<D: Disk + 'static> ChunkStore<D> {
         }
     }
 
+    /// The status of the copy in one directory, by reading it from the device.
+    pub async fn check_copy_in(dir: &Directory<D>, key: ChunkKey) -> ReplicaState {
+        let known = Self::known_status_in(dir, &key);
+        if known != ReplicaState::Stored {
+            return known;
+        }
+
+        let Ok(Some(slot)) = timeout(READ_WAIT, dir.acquire_read()).await else {
+            return ReplicaState::Unknown;
+        };
+        replica_state(&dir.check(slot, key).await, dir.reader().is_suspect(&key))
+    }
+
     /// The status of a chunk by reading it from the device: one good copy is enough. Requests of
     /// players go first.
     #[boxed]

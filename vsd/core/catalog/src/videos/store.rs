@@ -9,7 +9,7 @@ use std::{
 };
 
 use vs_core::{
-    id::{AssetId, UploadId, VideoId},
+    id::{AccountId, AssetId, UploadId, VideoId},
     limit::PAGE_ITEMS_MAX,
     manifest::{POSTER_TRACK, TrackKind},
     text::fold,
@@ -34,6 +34,7 @@ use vsd_core_state::{
 
 use super::{
     copy_index::CopyIndex,
+    kept_index::KeptIndex,
     limit_index::LimitIndex,
     searchable::WordMatcher,
     title_index::TitleIndex,
@@ -55,11 +56,25 @@ pub struct Catalog {
     /// The cuts of each video.
     pub(super) cut_index: CopyIndex<VideoId>,
     pub(super) titles: TitleIndex,
+    /// Packs are in no list, so they are apart from the videos.
+    packs: BTreeMap<VideoId, PackSummary>,
+    pub kept: KeptIndex,
     assets: BTreeMap<AssetId, AssetRow>,
     /// The rows of `assets` that do not play. They are few, so a list can look each of its videos up here.
     unready_assets: BTreeSet<AssetId>,
     trash: BTreeSet<(ClusterTime, VideoId)>,
     open_uploads: BTreeSet<UploadId>,
+}
+
+/// What the catalog keeps of a [pack](vs_library::kept).
+#[derive(Debug, PartialEq, Eq)]
+pub struct PackSummary {
+    pub id: VideoId,
+    asset: AssetId,
+    pub trashed_at: Option<ClusterTime>,
+    pub folder: FolderPath,
+    pub owner: Option<AccountId>,
+    pub position: ListPosition,
 }
 
 /// The summary comes from the record of the asset, and the usage from those of its videos. They may
@@ -83,6 +98,7 @@ pub struct AssetSummary {
     /// About how much of `physical_bytes` comes back when its original is derived.
     pub shrinkable_bytes: u64,
     pub is_damaged: bool,
+    pub is_pack: bool,
     pub is_misplaced: bool,
     /// The losses of nodes that it survives if every member is in its place. `None` in a tier.
     pub spare_members: Option<u8>,
@@ -121,7 +137,7 @@ impl Tiering {
     }
 }
 
-/// The videos of an asset.
+/// The videos or the packs of an asset.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct AssetUsage {
     pub listed: u32,
@@ -131,17 +147,17 @@ pub struct AssetUsage {
 
 impl AssetUsage {
     fn add(&mut self, video: &VideoSummary) {
-        *self.count_of(video) += 1;
+        *self.count_of(video.trashed_at) += 1;
         self.views = self.views.wrapping_add(video.views);
     }
 
     fn remove(&mut self, video: &VideoSummary) {
-        *self.count_of(video) -= 1;
+        *self.count_of(video.trashed_at) -= 1;
         self.views = self.views.wrapping_sub(video.views);
     }
 
-    fn count_of(&mut self, video: &VideoSummary) -> &mut u32 {
-        if video.trashed_at.is_some() { &mut self.trashed } else { &mut self.listed }
+    fn count_of(&mut self, trashed_at: Option<ClusterTime>) -> &mut u32 {
+        if trashed_at.is_some() { &mut self.trashed } else { &mut self.listed }
     }
 }
 
@@ -176,7 +192,11 @@ impl Catalog {
     fn read_videos(&mut self, view: &View<'_>) -> Result<(), TableError> {
         let mut list_keys = Vec::new();
         view.for_each::<Videos>(|video| {
-            list_keys.push(video.position().key());
+            if video.is_pack() {
+                self.add_pack(video);
+            } else {
+                list_keys.push(video.position().key());
+            }
             Ok(())
         })?;
         self.list_keys = list_keys.iter().map(|list_key @ (.., id)| (*id, *list_key)).collect();
@@ -286,6 +306,11 @@ impl Catalog {
         few.filter_map(|list_key| self.videos.get(&list_key)).chain(all.into_iter().flatten())
     }
 
+    /// All packs, including those in the trash.
+    pub fn packs(&self) -> impl Iterator<Item = &PackSummary> {
+        self.packs.values()
+    }
+
     /// How many videos that are not in the trash were uploaded after this wall time.
     #[must_use]
     pub fn added_after(&self, wall_ms: u64) -> usize {
@@ -332,7 +357,9 @@ impl Catalog {
             }
         }
 
+        let sees_packs = visibility.sees_everything();
         self.assets().filter_map(move |(id, asset, usage)| match reduced.get(&id) {
+            _ if asset.is_pack && !sees_packs => None,
             Some(seen) => (seen.listed + seen.trashed > 0).then_some((id, asset, *seen)),
             None => Some((id, asset, usage)),
         })
@@ -359,6 +386,11 @@ impl Catalog {
 
     fn set_video(&mut self, id: VideoId, record: Option<&VideoRecord>) {
         // Take back what the old record has added, then add the new one.
+        self.kept.remove(id);
+        if let Some(old) = self.packs.remove(&id) {
+            self.trash.remove(&(old.trashed_at.unwrap_or_default(), id));
+            self.change_asset(old.asset, |row| *row.usage.count_of(old.trashed_at) -= 1);
+        }
         if let Some((list_key, old)) =
             self.list_keys.remove(&id).and_then(|list_key| self.videos.remove_entry(&list_key))
         {
@@ -378,9 +410,28 @@ impl Catalog {
         }
 
         let Some(record) = record else { return };
+        if record.is_pack() {
+            return self.add_pack(record);
+        }
         let summary = self.count_in(record);
         self.list_keys.insert(id, record.position().key());
         self.videos.insert(record.position().key(), summary);
+    }
+
+    fn add_pack(&mut self, record: &VideoRecord) {
+        let pack = PackSummary {
+            id: record.id,
+            asset: record.asset,
+            trashed_at: record.trashed.map(|trashed| trashed.at),
+            folder: record.folder(),
+            owner: record.access.owner,
+            position: record.position(),
+        };
+
+        self.kept.insert(record);
+        self.trash.extend(pack.trashed_at.map(|at| (at, pack.id)));
+        self.change_asset(pack.asset, |row| *row.usage.count_of(pack.trashed_at) += 1);
+        self.packs.insert(pack.id, pack);
     }
 
     /// Adds a video to the trash, the indexes and its asset, and returns its summary.
@@ -389,6 +440,7 @@ impl Catalog {
         let summary = VideoSummary::new(record, content);
         self.limit_index.insert(record.position().key(), &summary);
         self.titles.insert(record.position().key(), &summary);
+        self.kept.insert(record);
         if let Some(work) = summary.work {
             self.copy_index.insert(work, record.id);
         }
@@ -426,6 +478,7 @@ impl Catalog {
                     original_bytes: asset.original_bytes(),
                     shrinkable_bytes: shrinkable_share(asset, physical_bytes),
                     is_damaged: asset.damaged,
+                    is_pack: asset.options.is_pack,
                     is_misplaced: asset.has_misplaced_replicas(),
                     spare_members: if asset.tier().is_none() { spare } else { None },
                     stored_tracks: asset.stored_tracks().count().try_into().unwrap_or(u16::MAX),

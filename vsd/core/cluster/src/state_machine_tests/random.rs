@@ -238,7 +238,7 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
             Command::UploadBegin(Box::new(UploadBegin {
                 on_duplicate,
                 redundancy,
-                options: TrackOptions { renditions: vec![], keep_original },
+                options: TrackOptions { renditions: vec![], keep_original, is_pack: false },
                 offered_sha256: offered.map(content_hash),
                 ..begin(n)
             }))

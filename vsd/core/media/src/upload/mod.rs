@@ -20,6 +20,7 @@ pub mod lease;
 mod naming;
 pub(crate) mod original;
 
+mod pack;
 pub(crate) mod parts;
 pub(crate) mod pass;
 pub(crate) mod pixel_tags;

@@ -34,7 +34,7 @@ use vsd_core_cluster::{
     },
 };
 use vsd_core_state::meta::{
-    Command, TableError,
+    Command, LibraryCommand, TableError,
     table::{
         Reason, Rejection, Response, SettingName, SourceInfo, UnplayableCause, UploadPhase,
         UploadRecord, assets::PROBE_REVISION,
@@ -48,6 +48,7 @@ use super::{
     index::index_commands,
     lease::{UploadRole, keep_lease, upload_role},
     original::{Derivation, ExpectedFile, OriginalFile, StoredRecipes},
+    pack::index_pack,
     parts::CommitMode,
     rescue::{Rescue, rescue_tracks},
     sidecar::{Sidecar, empty_tracks},
@@ -385,6 +386,10 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             unless_cancelled(self.host, self.fetch_original()).await??;
         }
 
+        if self.record.options.is_pack {
+            return self.store_pack().boxed().await;
+        }
+
         let head_start = history.head_start.take();
         let probed = match &head_start {
             Some(head_start) => Ok(head_start.probed().clone()),
@@ -522,14 +527,37 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
 
     /// Stores a file that cannot be probed as the original of a failed video.
     async fn keep_unplayable(&self, why: Unplayable) -> Result<(), AttemptError> {
-        let source = SourceInfo {
-            container: "unknown".to_owned(),
-            probe_revision: Some(PROBE_REVISION),
-            ..SourceInfo::default()
-        };
         let sidecars = unless_cancelled(self.host, self.store_sidecars(&[])).await??;
-        self.list_with_original(source, &sidecars).await?;
+        self.list_with_original(source_without_streams("unknown"), &sidecars).await?;
         self.commit(Vec::new(), &[], None, Some(why)).await
+    }
+
+    /// Stores a pack as an original without tracks. Its files are noted first, so that it is never listed without them.
+    async fn store_pack(&self) -> Result<(), AttemptError> {
+        if !self.is_stored() {
+            self.check_repairs_same_pack()?;
+            let indexed = unless_cancelled(self.host, index_pack(self.host, self.bytes)).await??;
+            let files = indexed.map_err(AttemptError::Rejected)?;
+            let upload = self.record.id;
+            self.propose(
+                LibraryCommand::PackIndexed { upload, ballot: self.ballot(), files }.into(),
+            )
+            .await?;
+
+            self.list_with_original(source_without_streams("tar"), &[]).await?;
+        }
+        self.commit(Vec::new(), &[], None, None).await
+    }
+
+    /// Refuses to repair a pack with other bytes, which would not hold the files that it lists.
+    fn check_repairs_same_pack(&self) -> Result<(), AttemptError> {
+        let old =
+            self.host.node().local_state().view().asset_replaced_by(&self.record, &self.sha256)?;
+        let is_same = old.is_some_and(|old| old.sha256 == Some(self.sha256));
+        if self.record.repair.target.is_some() && !is_same {
+            return Err(AttemptError::Rejected(Rejection::from(Reason::NothingToRepair).into()));
+        }
+        Ok(())
     }
 
     /// The tracks of the subtitles and the poster that came with the file. An earlier attempt may
@@ -794,6 +822,14 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             self.host.on_event(UploadEvent::CommandRefused(&refused));
         }
         Err(refused.into())
+    }
+}
+
+fn source_without_streams(container: &str) -> SourceInfo {
+    SourceInfo {
+        container: container.to_owned(),
+        probe_revision: Some(PROBE_REVISION),
+        ..SourceInfo::default()
     }
 }
 

@@ -259,10 +259,44 @@ impl Visibility {
         }
     }
 
-    /// Whether the caller may see a video, and so play it.
+    /// Whether the caller may see a video, and so play it. Nobody sees a pack.
     #[must_use]
     pub fn sees(&self, video: &VideoRecord) -> bool {
-        self.sees_everything() || self.sees_placed(Placed::new(video, &video.folder()))
+        !video.is_pack() && self.may_be_told_of(video)
+    }
+
+    /// Whether a report of damage may name this video or pack to the caller.
+    #[must_use]
+    pub fn may_be_told_of(&self, record: &VideoRecord) -> bool {
+        self.sees_everything()
+            || (!record.is_pack() && self.sees_placed(Placed::new(record, &record.folder())))
+    }
+
+    /// Whether the caller may add files to a video, and get those that it has.
+    #[must_use]
+    pub fn edits(&self, caller: &Caller, video: &VideoRecord) -> bool {
+        !video.is_pack()
+            && (caller.controls(&video.access)
+                || (caller.may_change(&video.access) && self.sees(video)))
+    }
+
+    /// Whether the caller gets the kept files of a video or a pack. A pack without videos belongs to its uploader.
+    ///
+    /// # Errors
+    /// When the tables cannot be read.
+    pub fn gets_files_of(
+        &self,
+        view: &View<'_>,
+        caller: &Caller,
+        record: &VideoRecord,
+    ) -> Result<bool, TableError> {
+        if !record.is_pack() {
+            return Ok(self.edits(caller, record));
+        }
+        if view.has_video_of_pack(record, |video| self.edits(caller, video))? {
+            return Ok(true);
+        }
+        Ok(caller.controls(&record.access) && !view.has_video_of_pack(record, |_| true)?)
     }
 
     /// Whether the caller sees a video with this folder and access, such as a catalog entry or a

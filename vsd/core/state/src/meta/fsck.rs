@@ -49,7 +49,7 @@ use super::{
         tokens::Tokens,
         upgrade::Upgrade,
         uploads::Uploads,
-        videos::{ByAge, ByAsset, ByFileName, ByTitle, UploadedAgain, Videos},
+        videos::{ByAge, ByAsset, ByFileName, ByTitle, PacksOfVideo, UploadedAgain, Videos},
         watching::{ProgressByVideo, Progresses, ViewerLanguages, ViewerSkips},
     },
     table_def::{TableDef, check, damaged_error},
@@ -76,7 +76,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 69] = [
+const TABLES: [(u8, CheckRecord); 70] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -88,6 +88,7 @@ const TABLES: [(u8, CheckRecord); 69] = [
     table_check::<ByAge>(),
     table_check::<ByFileName>(),
     table_check::<UploadedAgain>(),
+    table_check::<PacksOfVideo>(),
     table_check::<Assets>(),
     (Parts::TAG, check_part),
     table_check::<MisplacedRows>(),

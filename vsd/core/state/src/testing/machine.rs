@@ -214,7 +214,7 @@ pub fn begin(n: u8) -> UploadBegin {
         description: String::new(),
         tags: BTreeMap::new(),
         size: None,
-        options: TrackOptions { renditions: vec![], keep_original: true },
+        options: TrackOptions { renditions: vec![], keep_original: true, is_pack: false },
         redundancy: Redundancy::Auto,
         on_duplicate: OnDuplicate::Skip,
         offered_sha256: None,

@@ -57,6 +57,7 @@ pub(super) fn reports_of(txn: &Txn<'_>) -> Result<Vec<Report>, TableError> {
             _ => {}
         }
     }
+    found.drop_news_of_packs()?;
     found.add_viewers_of_folders()?;
     Ok(found.reports)
 }
@@ -390,6 +391,25 @@ impl Comparison<'_> {
         }
     }
 
+    /// A pack is no video to those who follow the events. Only its damage is reported.
+    fn drop_news_of_packs(&mut self) -> Result<(), TableError> {
+        for report in std::mem::take(&mut self.reports) {
+            let is_of_damage =
+                matches!(report.kind, EventType::VideoDamaged | EventType::VideoRepaired);
+            let subject = match &report.about {
+                About::Video(video) if !is_of_damage => match self.after.video(video.id)? {
+                    None => self.before.video(video.id)?,
+                    present => present,
+                },
+                _ => None,
+            };
+            if !subject.is_some_and(|record| record.is_pack()) {
+                self.reports.push(report);
+            }
+        }
+        Ok(())
+    }
+
     /// Narrows the viewers in each report to those that the video's folders have now. Otherwise,
     /// opening a folder would show the titles that its videos had while it was closed.
     fn add_viewers_of_folders(&mut self) -> Result<(), TableError> {
@@ -440,6 +460,7 @@ fn has_other_details(old: &VideoRecord, new: &VideoRecord) -> bool {
     old_facts.source_folder.clone_from(&new.facts.source_folder);
     old_facts.peak_viewers = new.facts.peak_viewers;
     old_facts.marks.clone_from(&new.facts.marks);
+    old_facts.kept.clone_from(&new.facts.kept);
     if old.title != new.title {
         old_facts.is_title_set = new.facts.is_title_set;
     }

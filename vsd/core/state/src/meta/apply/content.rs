@@ -40,6 +40,8 @@ impl ApplyContext<'_, '_> {
         self.hand_over_tracks(before.asset, before.id, Some(new.former))?;
         self.hand_over_tracks(source.asset, source.id, Some(before.id))?;
         self.keep_former_content(&before, new)?;
+        self.share_packs(before.id, new.former, true)?;
+        self.share_packs(source.id, before.id, false)?;
         if let Some(kept) = new.kept {
             self.trim_chat(before.id, kept)?;
             self.move_positions(before.id, kept)?;
@@ -61,6 +63,7 @@ impl ApplyContext<'_, '_> {
             ..before.clone()
         };
         video.facts.replaced_ms = Some(self.wall_ms);
+        video.facts.kept.clone_from(&source.facts.kept);
         let answer = self.store_video_change(video, EventKind::VideoEdited { video: before.id })?;
 
         // This comes last, or the new content would go with its only video.

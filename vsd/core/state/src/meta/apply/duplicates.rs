@@ -118,7 +118,7 @@ impl ApplyContext<'_, '_> {
                 reason: Reason::DuplicateOf { video },
             },
             (OnDuplicate::New, _) | (_, None) => {
-                self.list_video(&upload, duplicate.asset)?;
+                upload.video = self.list_video(&upload, duplicate.asset)?;
                 upload.has_added_duplicate = self.view().follows(Rule::AddedDuplicates)?;
                 UploadEnd::Duplicate { restored: false }
             }
@@ -300,8 +300,11 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
-    /// Creates the upload's video, which shows `asset`.
+    /// Creates the upload's video, which shows `asset`. A pack may join an equal one instead. Returns the id of either.
     fn list_video(&mut self, upload: &UploadRecord, asset: AssetId) -> Result<VideoId, ApplyError> {
+        if let Some(pack) = self.join_equal_pack(upload, asset)? {
+            return Ok(pack);
+        }
         if self.view().video(upload.video)?.is_some() {
             return reject(Reason::VideoExists { video: upload.video });
         }
@@ -329,8 +332,12 @@ impl ApplyContext<'_, '_> {
         if let Some(confinement) = &upload.listing.confinement {
             video.access.viewers.get_or_insert_with(|| confinement.viewers());
         }
-        self.add_video(&video)?;
-        Ok(video.id)
+        if video.is_pack() {
+            self.add_pack(video)?;
+        } else {
+            self.add_video(&video)?;
+        }
+        Ok(upload.video)
     }
 
     /// Stores a new video, which is the last upload from now on.

@@ -194,7 +194,7 @@ impl ApplyContext<'_, '_> {
     fn expire_trashed_video(&mut self, id: VideoId, since: ClusterTime) -> Result<(), ApplyError> {
         match self.view().video(id)? {
             Some(video) if video.trashed.is_some_and(|trashed| trashed.at == since) => {
-                self.purge(video)
+                if self.view().is_trashed_with_videos(&video)? { Ok(()) } else { self.purge(video) }
             }
             _ => Ok(()),
         }

@@ -64,6 +64,10 @@ impl ApplyContext<'_, '_> {
             }
             LibraryCommand::RemnantsErase { remnants } => self.remnants_erase(remnants)?,
             LibraryCommand::ErasureEnd { index } => self.erasure_end(*index)?,
+            LibraryCommand::FilesNamed { names } => self.files_named(names)?,
+            LibraryCommand::PackIndexed { upload, ballot, files } => {
+                self.pack_indexed(*upload, *ballot, files)?;
+            }
             LibraryCommand::ProgressPut { reports } => self.progress_put(reports)?,
             LibraryCommand::WatchTimeAdd { watched_ms } => self.watch_time_add(watched_ms)?,
             LibraryCommand::ServedBytesAdd { bytes } => self.served_bytes_add(bytes)?,

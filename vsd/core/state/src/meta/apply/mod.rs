@@ -34,6 +34,7 @@ pub(crate) mod node_goals;
 pub(crate) mod nodes;
 mod notes;
 mod objects;
+mod packs;
 pub(crate) mod parts;
 mod pieces;
 pub(crate) mod placed;

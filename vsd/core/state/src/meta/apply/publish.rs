@@ -270,7 +270,9 @@ impl ApplyContext<'_, '_> {
         match failure {
             Some(_) if !tracks.is_empty() => return reject(Reason::FailureWithTracks),
             Some(_) if asset.tracks.is_empty() => return reject(Reason::NothingStored),
-            None if tracks.is_empty() => return reject(Reason::TracksMissing),
+            None if tracks.is_empty() && !asset.options.is_pack => {
+                return reject(Reason::TracksMissing);
+            }
             _ => check_text(Subject::FailureReason, failure.unwrap_or_default(), REASON_CHARS_MAX)?,
         }
         self.check_new_tracks(asset, tracks)

@@ -125,11 +125,13 @@ impl ApplyContext<'_, '_> {
 
     /// Creates the open asset that the upload writes.
     fn create_asset(&mut self, upload: &UploadRecord) -> Result<(), ApplyError> {
+        let empty = self.empty_asset(upload.asset, upload.id, upload.since)?;
         let asset = AssetRecord {
             scheme: self.initial_scheme(upload)?,
             redundancy: upload.redundancy,
             options: upload.options.clone(),
-            ..self.empty_asset(upload.asset, upload.id, upload.since)?
+            wants_transcript: empty.wants_transcript && !upload.options.is_pack,
+            ..empty
         };
 
         layouts::add_epoch_ref(self.txn, upload.since)?;

@@ -169,7 +169,9 @@ impl ApplyContext<'_, '_> {
         }
         video.trashed = Some(TrashTime { at: self.now, wall_ms: self.wall_ms });
         aging::insert(self.txn, ExpiryKind::Trash, self.now, id.0);
-        self.store_video_change(video, EventKind::VideoTrashed { video: id })
+        let response = self.store_video_change(video, EventKind::VideoTrashed { video: id })?;
+        self.trash_packs_of(id)?;
+        Ok(response)
     }
 
     pub(crate) fn video_restore(&mut self, id: VideoId) -> ApplyResult {
@@ -182,8 +184,13 @@ impl ApplyContext<'_, '_> {
     pub(crate) fn restore(&mut self, id: VideoId) -> Result<bool, ApplyError> {
         let mut video = self.require_video(id)?;
         let Some(trashed) = video.trashed.take() else { return Ok(false) };
+        let packs = self.packs_trashed_with(id)?;
+
         aging::remove(self.txn, ExpiryKind::Trash, trashed.at, id.0);
         self.store_video_change(video, EventKind::VideoRestored { video: id })?;
+        for pack in packs {
+            self.restore(pack)?;
+        }
         Ok(true)
     }
 
@@ -198,7 +205,9 @@ impl ApplyContext<'_, '_> {
 
     /// Removes a video that somebody no longer wants.
     pub(crate) fn purge(&mut self, video: VideoRecord) -> Result<(), ApplyError> {
-        self.remember_purged_file(&video)?;
+        if !video.is_pack() {
+            self.remember_purged_file(&video)?;
+        }
         self.remove_video(video)
     }
 
@@ -206,6 +215,7 @@ impl ApplyContext<'_, '_> {
     pub(super) fn remove_video(&mut self, video: VideoRecord) -> Result<(), ApplyError> {
         self.hand_over_tracks(video.asset, video.id, None)?;
         videos::remove(self.txn, video.id)?;
+        self.purge_packs_of(video.id)?;
         self.note_purge()?;
         self.forget_video(video.id)?;
         self.forget_stream(video.id)?;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
-    id::{AccountId, UploadId, VideoId},
+    id::{AccountId, Ballot, UploadId, VideoId},
     media::kept_range::KeptRange,
 };
 use vs_library::{
@@ -14,6 +14,7 @@ use vs_library::{
     },
     field::Field,
     folder::FolderPath,
+    kept::KeptFile,
     marks::Skips,
     naming::VideoFacts,
     watching::Languages,
@@ -145,6 +146,17 @@ pub enum LibraryCommand {
     ErasureEnd {
         index: u64,
     },
+    /// Adds names to the originals of at most a page of videos, which is no edit. Deleted videos are ignored, and so are
+    /// names beyond the limits. It needs command version 26.
+    FilesNamed {
+        names: Vec<(VideoId, KeptFile)>,
+    },
+    /// The writer of a pack has read which files it holds. It needs command version 26.
+    PackIndexed {
+        upload: UploadId,
+        ballot: Ballot,
+        files: Vec<KeptFile>,
+    },
 }
 
 impl LibraryCommand {
@@ -154,9 +166,11 @@ impl LibraryCommand {
                 receipts.iter().any(|it| matches!(it.item, Received::Purged { .. }))
             }
             Self::ListingRulesSet { rules, .. } => rules.confinement == Some(Confinement::Purged),
-            Self::TrackOwnerSet { .. } | Self::RemnantsErase { .. } | Self::ErasureEnd { .. } => {
-                true
-            }
+            Self::TrackOwnerSet { .. }
+            | Self::RemnantsErase { .. }
+            | Self::ErasureEnd { .. }
+            | Self::FilesNamed { .. }
+            | Self::PackIndexed { .. } => true,
             _ => false,
         }
     }

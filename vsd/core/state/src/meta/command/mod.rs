@@ -565,6 +565,7 @@ impl Command {
                 _ => false,
             },
             Self::Library(command) => command.needs_version_26(),
+            Self::UploadBegin(begin) => begin.facts.kept.is_some(),
             Self::TrackCommit { video, track, .. } => {
                 video.is_some() || track.has_flag(TrackFlag::Hidden)
             }

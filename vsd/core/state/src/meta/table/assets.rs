@@ -488,6 +488,7 @@ impl AssetRecord {
         let revision = self.source.as_ref().and_then(|source| source.probe_revision);
         self.status == IngestStatus::Ready
             && self.original().is_some()
+            && !self.options.is_pack
             && revision < Some(PROBE_REVISION)
     }
 
@@ -595,7 +596,7 @@ impl TableDef for Dedup {
 #[must_use]
 pub fn dedup_key(content: &Hash, options: &TrackOptions) -> Hash {
     let mut bytes = content.0.to_vec();
-    bytes.push(u8::from(options.keep_original));
+    bytes.push(u8::from(options.keep_original) | (u8::from(options.is_pack) << 1));
     for rendition in &options.renditions {
         bytes.extend_from_slice(rendition.as_bytes());
         bytes.push(0);
@@ -756,7 +757,11 @@ mod tests {
             placement_epoch: Epoch(number),
             scheme: Scheme::Replicate(3),
             redundancy: Redundancy::Erasure,
-            options: TrackOptions { renditions: vec![text.to_owned()], keep_original: true },
+            options: TrackOptions {
+                renditions: vec![text.to_owned()],
+                keep_original: true,
+                is_pack: false,
+            },
             upload: UploadId::from_random([7; 16]),
             ballot: Ballot(number),
             created_at: ClusterTime(number),
@@ -819,6 +824,7 @@ mod tests {
         let options = |renditions: &[&str], keep_original| TrackOptions {
             renditions: renditions.iter().map(|&name| name.to_owned()).collect(),
             keep_original,
+            is_pack: false,
         };
         let content = Hash::of(b"video");
         let keys = [

@@ -168,18 +168,20 @@ impl View<'_> {
         Ok(self.storage_node_count()? < self.notes()?.widest_layout)
     }
 
-    /// Counts the videos outside the trash that a backup does not have.
-    pub fn count_uncovered(&self, coverage: &Coverage) -> Read<u64> {
-        let mut count = 0;
+    /// Lists the videos and packs outside the trash that a backup does not have.
+    pub fn uncovered(&self, coverage: &Coverage) -> Read<Vec<VideoId>> {
+        let mut uncovered = Vec::new();
         for id in self.added_after(coverage.position)? {
-            count += u64::from(!coverage.has_earlier_stay(id, &self.stamp(RowId::video(id))?));
+            if !coverage.has_earlier_stay(id, &self.stamp(RowId::video(id))?) {
+                uncovered.push(id);
+            }
         }
         for id in &coverage.missing {
             let is_listed = self.video(*id)?.is_some_and(|video| video.trashed.is_none());
             let is_counted = self.stamp(RowId::video(*id))?.added > coverage.position;
-            count += u64::from(is_listed && !is_counted);
+            uncovered.extend((is_listed && !is_counted).then_some(*id));
         }
-        Ok(count)
+        Ok(uncovered)
     }
 
     pub fn notes(&self) -> Read<OperatorNotes> {

@@ -472,6 +472,7 @@ subjects! {
     MutedAuthors = "muted people";
     Folder = "folder path";
     FolderRules = "folders with viewers";
+    Packs = "packs of files for one video";
     Series = "series name";
     PreferredLanguage = "preferred language";
     Accounts = "accounts";

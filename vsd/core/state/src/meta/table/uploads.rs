@@ -39,6 +39,9 @@ pub struct TrackOptions {
     /// The names of the requested renditions, sorted and distinct.
     pub renditions: Vec<String>,
     pub keep_original: bool,
+    /// Whether the bytes are a [pack](vs_library::kept), of which no tracks are made. It needs command version 26.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_pack: bool,
 }
 
 /// The redundancy that a user chose.
@@ -416,7 +419,11 @@ mod tests {
             description: text.to_owned(),
             tags: BTreeMap::from([(text.to_owned(), String::new())]),
             size: Some(number),
-            options: TrackOptions { renditions: vec![text.to_owned()], keep_original: true },
+            options: TrackOptions {
+                renditions: vec![text.to_owned()],
+                keep_original: true,
+                is_pack: false,
+            },
             redundancy: Redundancy::Replicate(2),
             on_duplicate: OnDuplicate::New,
             phase: phase[usize::from(id[0]) % phase.len()].clone(),

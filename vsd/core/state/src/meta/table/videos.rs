@@ -1,4 +1,4 @@
-//! Listed videos, with indexes by exact title, asset, age and file name.
+//! Listed videos, with indexes by exact title, asset, age and file name. Packs are among them.
 
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
@@ -10,6 +10,7 @@ use vs_core::{
 };
 use vs_library::{
     folder::{FOLDER_TAG, FolderPath},
+    kept::{Content, KeptFile, PACKS_PER_VIDEO_MAX, Pack, path::KeptPath},
     marks::{Mark, marks_of_chapters},
     naming::{Naming, StoredNames, VideoFacts},
 };
@@ -81,6 +82,52 @@ impl VideoRecord {
     #[must_use]
     pub fn folder(&self) -> FolderPath {
         folder_in(&self.tags)
+    }
+
+    /// Returns whom its files belong to, if this is a [pack](vs_library::kept) and no video.
+    #[must_use]
+    pub fn pack(&self) -> Option<&Pack> {
+        self.facts.kept.as_ref()?.pack.as_ref()
+    }
+
+    #[must_use]
+    pub fn is_pack(&self) -> bool {
+        self.pack().is_some()
+    }
+
+    /// The files in a pack, or the names under which a video was uploaded with its folder.
+    #[must_use]
+    pub fn kept_files(&self) -> &[KeptFile] {
+        self.facts.kept.as_ref().map_or(&[], |kept| &kept.files)
+    }
+
+    /// Returns the video's file in its present folder. The recording of a stream has none.
+    #[must_use]
+    pub fn own_file(&self) -> Option<KeptFile> {
+        let name = KeptPath::new(&self.file_name);
+        (!self.is_pack() && !name.as_str().is_empty()).then(|| KeptFile {
+            path: name.under(&self.folder()),
+            modified_ms: self
+                .facts
+                .replaced_ms
+                .or(self.file_modified_ms)
+                .unwrap_or(self.created_ms),
+            content: Content::Whole,
+        })
+    }
+
+    /// Returns its kept files, or else its [own file](Self::own_file).
+    #[must_use]
+    pub fn uploaded_files(&self) -> Vec<KeptFile> {
+        match self.kept_files() {
+            [] => Vec::from_iter(self.own_file()),
+            files => files.to_vec(),
+        }
+    }
+
+    /// The videos that a pack belongs to. Some may have been purged.
+    pub fn videos_of_pack(&self) -> impl Iterator<Item = VideoId> {
+        self.pack().into_iter().flat_map(|pack| pack.videos.iter().copied())
     }
 
     /// Returns the video's title and series for display. The state machine must not use this,
@@ -227,6 +274,15 @@ impl TableDef for UploadedAgain {
     type Value = VideoId;
 }
 
+pub(crate) struct PacksOfVideo;
+
+impl TableDef for PacksOfVideo {
+    const TAG: u8 = 0x16;
+    /// The video, and then the pack.
+    type Id = (VideoId, VideoId);
+    type Value = ();
+}
+
 /// Adds a video to the indexes of command version 4.
 pub(crate) fn add_to_v4_indexes(txn: &mut Txn<'_>, video: &VideoRecord) {
     txn.put::<ByAge>(&video.position().key(), &());
@@ -254,6 +310,7 @@ pub(crate) fn put(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableErr
     txn.put::<Videos>(&video.id, video);
     txn.put::<ByTitle>(&(name_hash(&video.title), video.id), &());
     txn.put::<ByAsset>(&(video.asset, video.id), &());
+    video.videos_of_pack().for_each(|owner| txn.put::<PacksOfVideo>(&(owner, video.id), &()));
     if updates_age_index(txn)? {
         add_to_v4_indexes(txn, video);
     }
@@ -265,6 +322,7 @@ fn has_same_index_keys(old: &VideoRecord, new: &VideoRecord) -> bool {
         && old.asset == new.asset
         && old.title == new.title
         && old.file_name == new.file_name
+        && old.pack() == new.pack()
 }
 
 /// Removes a video and its entries in the indexes.
@@ -276,6 +334,7 @@ fn remove_record(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableErro
     txn.delete::<Videos>(&video.id);
     txn.delete::<ByTitle>(&(name_hash(&video.title), video.id));
     txn.delete::<ByAsset>(&(video.asset, video.id));
+    video.videos_of_pack().for_each(|owner| txn.delete::<PacksOfVideo>(&(owner, video.id)));
     if updates_age_index(txn)? {
         txn.delete::<ByAge>(&video.position().key());
         video.file_names().for_each(|name| txn.delete::<ByFileName>(&(name_hash(name), video.id)));
@@ -337,6 +396,41 @@ impl View<'_> {
     pub fn uploaded_again(&self) -> Read<Option<VideoId>> {
         let Some(id) = load::<UploadedAgain>(self.tables, &())? else { return Ok(None) };
         Ok(self.video(id)?.filter(|video| video.trashed.is_none()).map(|video| video.id))
+    }
+
+    /// The packs that belong to a video, including those in the trash.
+    pub fn packs_of(&self, video: VideoId) -> Read<Vec<VideoRecord>> {
+        records(self.tables, self.pack_ids_of(video)?.into_iter())
+    }
+
+    pub fn pack_ids_of(&self, video: VideoId) -> Read<Vec<VideoId>> {
+        let prefix = key::<PacksOfVideo>(&video);
+        let found = page::<PacksOfVideo>(self.tables, &prefix, None, PACKS_PER_VIDEO_MAX)?;
+        Ok(found.into_iter().map(|((_, pack), ())| pack).collect())
+    }
+
+    /// Whether a pack belongs to a video that passes this test.
+    pub fn has_video_of_pack(
+        &self,
+        pack: &VideoRecord,
+        is_wanted: impl Fn(&VideoRecord) -> bool,
+    ) -> Read<bool> {
+        for id in pack.videos_of_pack() {
+            if self.video(id)?.is_some_and(|video| is_wanted(&video)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Whether a pack is in the trash only because all its videos are. It then stays for as long as they do.
+    pub fn is_trashed_with_videos(&self, pack: &VideoRecord) -> Read<bool> {
+        let Some(trashed) = pack.trashed else { return Ok(false) };
+        let has_outlasted_it =
+            |video: &VideoRecord| video.trashed.is_none_or(|own| own.at > trashed.at);
+
+        Ok(!self.has_video_of_pack(pack, has_outlasted_it)?
+            && self.has_video_of_pack(pack, |_| true)?)
     }
 
     /// The videos that share an asset.

@@ -186,7 +186,7 @@ fn a_backup_has_what_was_added_before_its_run_unless_a_check_has_failed() {
         coverage.includes(&video, &stamp_of(&meta, n))
     };
     assert_eq!([1, 2, 3].map(includes), [true, false, false]);
-    assert_eq!(meta.view().count_uncovered(&coverage).expect("readable"), 2);
+    assert_eq!(meta.view().uncovered(&coverage).expect("readable").len(), 2);
 
     for (damaged_videos, trusted) in [(0, 1), (1, 0)] {
         run(

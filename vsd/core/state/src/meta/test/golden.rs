@@ -79,7 +79,11 @@ fn entries() -> Vec<CommandEntry> {
         Command::UploadBegin(Box::new(UploadBegin {
             tags: BTreeMap::from([("year".to_owned(), "2008".to_owned())]),
             size: Some(20),
-            options: TrackOptions { renditions: vec!["720p".to_owned()], keep_original: true },
+            options: TrackOptions {
+                renditions: vec!["720p".to_owned()],
+                keep_original: true,
+                is_pack: false,
+            },
             redundancy: Redundancy::Replicate(2),
             on_duplicate: OnDuplicate::New,
             offered_sha256: Some(content_hash(1)),
@@ -447,6 +451,7 @@ fn commands_of_all_releases_still_decode() {
         &super::closing::entries(),
         include_bytes!("../golden/commands-v26-closing.bin"),
     );
+    assert_written_as(&super::packs::entries(), include_bytes!("../golden/commands-v26-packs.bin"));
 }
 
 #[test]

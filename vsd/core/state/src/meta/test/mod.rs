@@ -25,6 +25,7 @@ pub mod live;
 mod nodes;
 mod notifiers;
 mod organisation;
+mod packs;
 mod phones;
 mod pieces;
 mod placement;

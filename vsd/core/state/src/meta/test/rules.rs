@@ -404,7 +404,7 @@ fn duplicate_upload_replaces_a_damaged_asset() {
 #[test]
 fn upload_without_original_is_listed_with_its_tracks() {
     let mut meta = TestMeta::new();
-    let options = TrackOptions { renditions: vec![], keep_original: false };
+    let options = TrackOptions { renditions: vec![], keep_original: false, is_pack: false };
     let asset = meta.open(UploadBegin { options, ..begin(1) });
 
     let received = Command::UploadReceived {
@@ -701,7 +701,8 @@ fn settings_have_ranges_and_return_to_their_default() {
 fn bad_uploads_are_refused() {
     let mut meta = TestMeta::new();
     let long = |n: usize| "x".repeat(n);
-    let renditions = TrackOptions { renditions: vec![String::new(); 17], keep_original: true };
+    let renditions =
+        TrackOptions { renditions: vec![String::new(); 17], keep_original: true, is_pack: false };
 
     let before = meta.tables.clone();
     for bad in [

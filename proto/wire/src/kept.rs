@@ -1,0 +1,126 @@
+//! Conversions for kept files.
+
+use vs_core::{hash::Hash, id::VideoId};
+use vs_library::{
+    folder::{FOLDER_TAG, FolderPath},
+    kept::{
+        Content, Extent, KeptFile, KeptFiles, Pack, archive::Entry, folder_around, path::KeptPath,
+    },
+    naming::VideoFacts,
+};
+
+use crate::{hash_from_wire, v1};
+
+impl From<v1::KeptFiles> for KeptFiles {
+    fn from(kept: v1::KeptFiles) -> Self {
+        // An invalid id stands for a video that does not exist, and so is refused like one.
+        let id = |text: &String| text.parse().unwrap_or(VideoId::from_random([0; 16]));
+        let pack = |pack: v1::Pack| Pack {
+            videos: pack.videos.iter().map(id).collect(),
+            has_previews: pack.has_previews,
+        };
+
+        Self {
+            origin: FolderPath::of_tag(&kept.origin),
+            files: kept.files.into_iter().map(Into::into).collect(),
+            pack: kept.pack.map(pack),
+        }
+    }
+}
+
+impl From<KeptFiles> for v1::KeptFiles {
+    fn from(kept: KeptFiles) -> Self {
+        let pack = |pack: Pack| v1::Pack {
+            videos: pack.videos.iter().map(VideoId::to_string).collect(),
+            has_previews: pack.has_previews,
+        };
+
+        Self {
+            origin: kept.origin.as_str().to_owned(),
+            files: kept.files.into_iter().map(Into::into).collect(),
+            pack: kept.pack.map(pack),
+        }
+    }
+}
+
+impl From<v1::KeptFile> for KeptFile {
+    fn from(file: v1::KeptFile) -> Self {
+        let content = match &file.part {
+            _ if file.is_empty_folder => Content::EmptyFolder,
+            _ if file.is_container => Content::Container,
+            Some(extent) => Content::Part(extent.into()),
+            None => Content::Whole,
+        };
+        Self { path: KeptPath::new(&file.path), modified_ms: file.modified_at_ms, content }
+    }
+}
+
+impl From<KeptFile> for v1::KeptFile {
+    fn from(file: KeptFile) -> Self {
+        Self {
+            path: file.path.as_str().to_owned(),
+            modified_at_ms: file.modified_ms,
+            part: if let Content::Part(extent) = file.content { Some(extent.into()) } else { None },
+            is_empty_folder: file.content == Content::EmptyFolder,
+            is_container: file.content == Content::Container,
+        }
+    }
+}
+
+/// An invalid hash becomes one that no bytes have.
+impl From<&v1::Extent> for Extent {
+    fn from(extent: &v1::Extent) -> Self {
+        let sha256 = hash_from_wire(&extent.sha256).unwrap_or(Hash([0; 32]));
+        Self { offset: extent.offset, bytes: extent.bytes, sha256 }
+    }
+}
+
+impl From<Extent> for v1::Extent {
+    fn from(extent: Extent) -> Self {
+        Self { offset: extent.offset, bytes: extent.bytes, sha256: extent.sha256.0.to_vec() }
+    }
+}
+
+impl v1::BeginRequest {
+    /// Describes the upload of a pack, without its id. `subject` is what its video is called, if it has only one.
+    #[must_use]
+    pub fn of_pack(pack: Pack, subject: Option<&str>, entries: &[&Entry]) -> Self {
+        let folder = folder_around(entries.iter().map(|entry| &entry.path));
+        let folder_tag = v1::Tag { key: FOLDER_TAG.to_owned(), value: folder.as_str().to_owned() };
+        let title = pack.title(subject.unwrap_or(folder.name()));
+        let kept = KeptFiles { pack: Some(pack), ..KeptFiles::default() };
+
+        Self {
+            file_name: format!("{title}.tar"),
+            title,
+            size: Entry::pack_bytes(entries.iter().copied()),
+            tags: if folder.is_top() { Vec::new() } else { vec![folder_tag] },
+            facts: Some(VideoFacts { kept: Some(Box::new(kept)), ..VideoFacts::default() }.into()),
+            ..Self::default()
+        }
+    }
+}
+
+impl v1::Video {
+    /// Whether this describes a pack. Whoever gets that also gets its settings.
+    #[must_use]
+    pub fn is_pack(&self) -> bool {
+        let facts = self.settings.as_ref().and_then(|settings| settings.facts.as_ref());
+        facts.and_then(|facts| facts.kept.as_ref()).is_some_and(|kept| kept.pack.is_some())
+    }
+}
+
+impl v1::FileState {
+    /// The word that is printed, in every output format.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Unchecked => "unchecked",
+            Self::Intact => "intact",
+            Self::Missing => "missing",
+            Self::Different => "different",
+            Self::Damaged => "damaged",
+            Self::Trashed => "trashed",
+        }
+    }
+}
