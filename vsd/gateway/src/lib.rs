@@ -28,6 +28,7 @@ mod folders;
 mod form;
 mod guard;
 mod json;
+mod kept_files;
 mod lists;
 mod live;
 mod marks;

@@ -7,12 +7,12 @@ use std::sync::Arc;
 
 use axum::{
     extract::State,
-    http::{HeaderMap, Method, StatusCode, header},
+    http::{HeaderMap, HeaderValue, Method, StatusCode, header},
     response::IntoResponse,
 };
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use vs_core::{manifest::TrackKind, text::sanitize};
-use vs_library::file_names::portable_name;
+use vs_core::{id::VideoId, manifest::TrackKind, text::sanitize};
+use vs_library::{file_names::portable_name, kept::Extent};
 use vsd_base::{
     boxed,
     call::Call,
@@ -30,6 +30,8 @@ use crate::{
     state::{Gateway, Shared},
     thumbnails::image_type,
 };
+
+pub(crate) const UNKNOWN_TYPE: &str = "application/octet-stream";
 
 pub(crate) async fn stream(
     State(gateway): Shared,
@@ -71,6 +73,26 @@ pub async fn send_original(
     send_file(gateway, &download, &media.manifest().video.file_name, method, headers).await
 }
 
+/// Answers a `GET` or a `HEAD` with a kept file, if the caller gets the files of its holder.
+pub(crate) async fn send_kept(
+    gateway: &Gateway,
+    caller: &Caller,
+    holder: VideoId,
+    extent: Extent,
+    file_name: &str,
+    method: &Method,
+    headers: &HeaderMap,
+) -> Reply {
+    let media = gateway.open_found(&gateway.library().local().find_holder(caller, holder)?).await?;
+    let mut response =
+        send_file(gateway, &Download::of_kept(&media, extent)?, file_name, method, headers).await?;
+
+    if response.status().is_success() {
+        response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(UNKNOWN_TYPE));
+    }
+    Ok(response)
+}
+
 /// Answers a `GET` or a `HEAD` with the original, subtitles or the poster.
 pub(crate) async fn send_file(
     gateway: &Gateway,
@@ -86,7 +108,7 @@ pub(crate) async fn send_file(
     }
 
     let response = if method == Method::HEAD {
-        [(header::CONTENT_LENGTH, track.bytes)].into_response()
+        [(header::CONTENT_LENGTH, download.extent.bytes)].into_response()
     } else {
         send_range(gateway, download, headers).await?
     };
@@ -110,7 +132,7 @@ pub(crate) async fn send_file(
 
 async fn send_range(gateway: &Gateway, download: &Download<'_>, headers: &HeaderMap) -> Reply {
     let media = download.media;
-    let length = download.track.bytes;
+    let length = download.extent.bytes;
     Ok(
         match requested_range(
             headers,
@@ -163,7 +185,7 @@ fn media_type(container: &str, file_name: &str, is_audio_only: bool) -> &'static
         ("flac", ..) => "audio/flac",
         ("mp3", ..) => "audio/mpeg",
         ("wav", ..) => "audio/wav",
-        _ => "application/octet-stream",
+        _ => UNKNOWN_TYPE,
     }
 }
 

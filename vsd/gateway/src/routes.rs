@@ -40,8 +40,9 @@ use crate::{
     admin, albums, aliases, auth, clips, cluster, dates, dav, event_stream, events, folders, form,
     guard::{API_VERSION, AllowedNames, guard},
     json::{Health, Manifest, Page, Stats, Video, VideoDetail, Views},
-    lists, live, marks, nearest_route, oembed, original, pieces, playlists, search, sharing,
-    sidecars,
+    kept_files, lists, live, marks, nearest_route, oembed,
+    original::{self, UNKNOWN_TYPE},
+    pieces, playlists, search, sharing, sidecars,
     state::Gateway,
     streams::{self, DASH},
     thumbnails, tus, upload_plan, uploads, videos, watching,
@@ -56,7 +57,7 @@ const UPLOAD: Need = Need::Scope(Scope::Upload);
 const OPERATE: Need = Need::Scope(Scope::Operate);
 
 const ANY_TYPE: &str = "*/*";
-const ORIGINAL_TYPES: [&str; 3] = ["video/*", "audio/*", "application/octet-stream"];
+const ORIGINAL_TYPES: [&str; 3] = ["video/*", "audio/*", UNKNOWN_TYPE];
 
 /// All routes, followed by their aliases.
 static DESCRIBED: LazyLock<Vec<RouteSpec>> = LazyLock::new(|| {
@@ -276,6 +277,13 @@ fn playback_routes() -> Routes {
             .answers_with(StatusCode::PARTIAL_CONTENT, &ORIGINAL_TYPES)
             .answers(StatusCode::NOT_MODIFIED, "If-None-Match matches this file")
             .answers(StatusCode::PRECONDITION_FAILED, "If-Match does not match this file"),
+        Route::new("GET /videos/{id}/files/{sha256}", READ, kept_files::download)
+            .summary("Download a kept file as an attachment, if you may edit its video")
+            .headers(&[Header::optional("Range", "A single byte range.")])
+            .answers_with(StatusCode::OK, &[UNKNOWN_TYPE])
+            .answers_with(StatusCode::PARTIAL_CONTENT, &[UNKNOWN_TYPE])
+            .answers(StatusCode::NOT_MODIFIED, "If-None-Match matches this file")
+            .answers(StatusCode::PRECONDITION_FAILED, "If-Match does not match this file"),
         Route::new("GET /videos/{id}/thumbnail", Need::Play, thumbnails::poster)
             .summary("Get a video's poster")
             .gives("image/*"),
@@ -332,9 +340,17 @@ fn upload_routes() -> Routes {
             .takes::<form::UploadForm>("multipart/form-data")
             .answers_json::<SessionRow>(StatusCode::ACCEPTED),
         Route::new("POST /upload/plan", UPLOAD, upload_plan::plan)
-            .summary("Identify the videos in a file list, with their subtitles and posters")
+            .summary("Identify the videos in a file list, with the files that belong to them")
             .takes::<upload_plan::ChosenFiles>(JSON)
             .gives_json::<upload_plan::FilePlan>(),
+        Route::new("POST /upload/names", UPLOAD, kept_files::name_videos)
+            .summary("Note the paths under which videos were uploaded")
+            .takes::<kept_files::VideoNames>(JSON)
+            .answers(StatusCode::NO_CONTENT, "The videos have these paths"),
+        Route::new("POST /upload/packs", UPLOAD, kept_files::begin_pack)
+            .summary("Begin the upload of files to keep beside videos")
+            .takes::<kept_files::FilesToKeep>(JSON)
+            .gives_json::<kept_files::PackUpload>(),
         Route::new("POST /upload/albums", UPLOAD, albums::keep)
             .summary("Create playlists for folders whose clips are stored in other folders")
             .takes::<albums::UploadedFolders>(JSON)

@@ -2,8 +2,12 @@
 
 use axum::body::{Body, to_bytes};
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
-use vs_library::files::plan::{ListedFile, PlannedVideo, UploadPlan};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use vs_core::error::Failure;
+use vs_library::files::{
+    groups::FileGroup,
+    plan::{ListedFile, PlannedVideo, UploadPlan},
+};
 use vsd_base::http::{
     problem::{Reply, invalid},
     response::json,
@@ -18,6 +22,9 @@ const BODY_BYTES_MAX: usize = 4 << 20;
 pub(crate) struct ChosenFiles {
     /// At most 10,000, in a body of at most 4 MiB.
     files: Vec<ChosenFile>,
+    /// Whether to keep the files that belong to no video too, and hidden ones.
+    #[serde(default)]
+    all_files: bool,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -35,6 +42,8 @@ struct ChosenFile {
 #[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct FilePlan {
     videos: Vec<VideoFiles>,
+    /// The files to keep beside the videos, with `POST /upload/packs`.
+    groups: Vec<KeptGroup>,
     /// The files that are not to be uploaded, apart from hidden ones.
     left_out: Vec<usize>,
     /// The chosen folders that are exports of Google Takeout or V-Stack. Their JSON says who may see their videos, so those
@@ -49,12 +58,24 @@ struct VideoFiles {
     poster: Option<usize>,
 }
 
-pub(crate) async fn plan(body: Body) -> Reply {
+/// Files that belong to the same videos, or without any to their folder.
+#[derive(Debug, Serialize, JsonSchema)]
+struct KeptGroup {
+    videos: Vec<usize>,
+    has_previews: bool,
+    files: Vec<usize>,
+}
+
+/// Parses a body with a list of files, which may be longer than other bodies.
+pub(crate) async fn parse_list<T: DeserializeOwned>(body: Body) -> Result<T, Failure> {
     let body = to_bytes(body, BODY_BYTES_MAX)
         .await
         .map_err(|_| invalid("the list of files is too long").hint("choose fewer at a time"))?;
-    let ChosenFiles { files } = serde_json::from_slice(&body)
-        .map_err(|error| invalid("invalid request body").because(error))?;
+    serde_json::from_slice(&body).map_err(|error| invalid("invalid request body").because(error))
+}
+
+pub(crate) async fn plan(body: Body) -> Reply {
+    let ChosenFiles { files, all_files } = parse_list(body).await?;
     if files.len() > FILES_MAX || files.iter().any(|file| file.path.split('/').count() > DEPTH_MAX)
     {
         return Err(invalid(format!(
@@ -68,14 +89,19 @@ pub(crate) async fn plan(body: Body) -> Reply {
         bytes: file.bytes,
         has_video_type: file.media_type.starts_with("video/"),
     }));
-    let UploadPlan { videos, left_out, exports } =
-        tokio::task::block_in_place(|| UploadPlan::of(&files));
+    let UploadPlan { videos, groups, left_out, exports } =
+        tokio::task::block_in_place(|| UploadPlan::of(&files, all_files));
 
     let videos = videos.into_iter().map(|PlannedVideo { file, subtitles, poster }| VideoFiles {
         file,
         subtitles,
         poster,
     });
+    let groups = groups.into_iter().map(|FileGroup { videos, has_previews, files }| KeptGroup {
+        videos,
+        has_previews,
+        files,
+    });
     let exports = exports.iter().map(|folder| folder.display().to_string()).collect();
-    Ok(json(&FilePlan { videos: videos.collect(), left_out, exports }))
+    Ok(json(&FilePlan { videos: videos.collect(), groups: groups.collect(), left_out, exports }))
 }

@@ -10,7 +10,7 @@ use super::{
 };
 
 /// What the variable parts of paths mean.
-const PATH_VARIABLES: [(&str, &str); 13] = [
+const PATH_VARIABLES: [(&str, &str); 14] = [
     ("action", "What to do with the job."),
     ("name", "The name of the resource."),
     ("list", "The name of a list."),
@@ -20,6 +20,7 @@ const PATH_VARIABLES: [(&str, &str); 13] = [
     ("track", "The name of a track."),
     ("version", "The version, as given in a playlist or page."),
     ("file", "The name of the file."),
+    ("sha256", "The SHA-256 of the file."),
     ("key", "The key of a stream."),
     ("quality", "`source` or `low`."),
     ("segment", "The `id` of a segment, from the list of its video."),

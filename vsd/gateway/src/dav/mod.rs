@@ -2,6 +2,7 @@
 //!
 //! Like playing, reading goes by this node's state if there is no quorum.
 
+mod as_uploaded;
 mod finder_files;
 mod locks;
 mod multistatus;
@@ -19,7 +20,7 @@ use axum::{
 };
 use maud::{DOCTYPE, html};
 use vs_core::error::{ErrorCode, Failure};
-use vs_library::{files::sent::is_finder_name, folder::FolderPath};
+use vs_library::{files::sent::is_finder_name, folder::FolderPath, kept::Extent};
 use vsd_base::{
     call::Call,
     http::{
@@ -31,14 +32,18 @@ use vsd_core_state::{access::routes::Need, meta::table::Scope};
 use vsd_library::videos::download::Download;
 use vsd_library::{
     inbox::names::Inbox,
-    videos::files::{Directory, LibraryFile},
+    videos::{
+        files::{Directory, LibraryFile},
+        packs::StoredFile,
+    },
 };
 
 use crate::{
-    original::send_file,
+    original::{send_file, send_kept},
     state::{Gateway, Shared},
 };
-use multistatus::{MultiStatus, http_date};
+use as_uploaded::{Uploaded, UploadedTree};
+use multistatus::{FileProperties, MultiStatus, http_date};
 use paths::{ROOT, folder_url, missing, path_of, url_in};
 use tree::{Resource, Tree, has_content};
 
@@ -71,12 +76,18 @@ pub(crate) async fn answer(
 ) -> Reply {
     // Without class 2, Finder mounts the library read-only.
     let inbox = Inbox::of(gateway.uploader(), &call);
-    let classes = if inbox.is_ok() { "1, 2" } else { "1" };
+    let uploaded_path = path_of(&uri).ok().and_then(|path| as_uploaded::path_inside(&path));
+    let classes = if inbox.is_ok() && uploaded_path.is_none() { "1, 2" } else { "1" };
     if method == Method::OPTIONS {
         return Ok((allowed_methods(classes), ()).into_response());
     }
 
     let path = path_of(&uri)?;
+    if let Some(inside) = uploaded_path {
+        return Box::pin(serve_as_uploaded(&gateway, &call, &method, &path, &inside, headers))
+            .await;
+    }
+
     let file = inbox.ok().map(|inbox| inbox.sender().key_of(&path));
     let served = serve(&gateway, &call, &method, path, &headers, body, classes);
     match (method.as_str(), file) {
@@ -133,7 +144,8 @@ async fn serve(
         }
         ("PROPFIND", Some(resource)) => list(&tree, resource, headers).await,
         ("GET" | "HEAD", Some(Resource::Folder { asked, stored })) => {
-            Ok(index_page(&stored, tree.list(&asked, &stored, None).await?))
+            let Directory { folders, files } = tree.list(&asked, &stored, None).await?;
+            Ok(index_page(&stored, folders.iter(), files.iter().map(|file| file.name.as_str())))
         }
         ("GET", Some(Resource::File(_, file))) if file.is_placeholder => Err(placeholder().into()),
         ("GET" | "HEAD", Some(Resource::File(_, file))) if !file.has_content() => {
@@ -150,6 +162,12 @@ async fn serve(
                 }
                 response => response,
             }
+        }
+        ("MOVE", Some(_))
+            if paths::destination_of(headers)
+                .is_ok_and(|to| as_uploaded::path_inside(&to).is_some()) =>
+        {
+            Err(as_uploaded::read_only().into())
         }
         ("MOVE", Some(moved)) => write::rename(tree, &path, &moved, headers).await,
         ("DELETE", Some(_)) => write::forget(tree, &path).await,
@@ -180,13 +198,106 @@ fn headers_of(file: &LibraryFile) -> Response {
     .into_response()
 }
 
+/// Answers for `path`, which is `inside` in the tree of uploads.
+async fn serve_as_uploaded(
+    gateway: &Gateway,
+    call: &Call,
+    method: &Method,
+    path: &FolderPath,
+    inside: &FolderPath,
+    mut headers: HeaderMap,
+) -> Reply {
+    call.caller.require(Need::Scope(Scope::Read))?;
+    if !matches!(method.as_str(), "PROPFIND" | "GET" | "HEAD") {
+        return Err(as_uploaded::read_only().into());
+    }
+
+    gateway.library().freshest().await;
+    let tree = UploadedTree { gateway, call };
+    let found = tree.find(inside).await?.ok_or_else(missing)?;
+
+    match found {
+        _ if method == "PROPFIND" => list_as_uploaded(&tree, path, found, &headers).await,
+        Uploaded::Folder(folder) => {
+            let listed = tree.list(&folder).await?;
+            Ok(index_page(
+                path,
+                listed.folders.iter(),
+                listed.files.iter().map(|file| file.path.as_str()),
+            ))
+        }
+        Uploaded::File(file) => {
+            let date = http_date(file.modified_ms);
+            resolve_date_conditions(&mut headers, &date);
+
+            let extent = file.extent.ok_or_else(missing)?;
+            let response = send_kept(
+                gateway,
+                &call.caller,
+                file.holder,
+                extent,
+                path.name(),
+                method,
+                &headers,
+            )
+            .await?;
+            Ok(([(header::LAST_MODIFIED, date)], response).into_response())
+        }
+    }
+}
+
+async fn list_as_uploaded(
+    tree: &UploadedTree<'_>,
+    path: &FolderPath,
+    found: Uploaded,
+    headers: &HeaderMap,
+) -> Reply {
+    let Some(lists_contents) = lists_contents(headers) else { return Ok(infinite_depth()) };
+    let mut answer = MultiStatus::new(tree.gateway.admin().started_ms, false);
+    let add_file =
+        |answer: &mut MultiStatus, folder: &FolderPath, name: &str, file: &StoredFile| {
+            if let Some(Extent { bytes, sha256, .. }) = file.extent {
+                answer.add_file(
+                    folder,
+                    name,
+                    FileProperties { bytes, sha256, modified_ms: file.modified_ms },
+                );
+            }
+        };
+
+    match found {
+        Uploaded::File(file) => add_file(&mut answer, &path.parent(), path.name(), &file),
+        Uploaded::Folder(folder) => {
+            answer.add_folder(path);
+            if lists_contents {
+                let listed = tree.list(&folder).await?;
+                listed.folders.iter().for_each(|name| answer.add_folder(&path.join(name)));
+                listed
+                    .files
+                    .iter()
+                    .for_each(|file| add_file(&mut answer, path, file.path.as_str(), file));
+            }
+        }
+    }
+    Ok(answer.into_response())
+}
+
+/// Whether a `PROPFIND` asks for what is in a folder too. `None` if it asks for everything below that.
+fn lists_contents(headers: &HeaderMap) -> Option<bool> {
+    match header_text(headers, "depth") {
+        Some("0") => Some(false),
+        Some("1") | None => Some(true),
+        Some(_) => None,
+    }
+}
+
+fn infinite_depth() -> Response {
+    xml::response(StatusCode::FORBIDDEN, NO_INFINITE_DEPTH)
+}
+
 /// Answers with all properties, whichever were asked for. There are only a few.
 async fn list(tree: &Tree<'_>, resource: Resource, headers: &HeaderMap) -> Reply {
-    let lists_contents = match header_text(headers, "depth") {
-        Some("0") => false,
-        Some("1") | None => true,
-        Some(_) => return Ok(xml::response(StatusCode::FORBIDDEN, NO_INFINITE_DEPTH)),
-    };
+    let Some(lists_contents) = lists_contents(headers) else { return Ok(infinite_depth()) };
 
     let mut answer = MultiStatus::new(tree.gateway.admin().started_ms, tree.inbox.is_ok());
     match resource {
@@ -207,13 +318,17 @@ async fn list(tree: &Tree<'_>, resource: Resource, headers: &HeaderMap) -> Reply
 }
 
 /// A plain list of links, for browsers and for players that read such pages.
-fn index_page(path: &FolderPath, Directory { folders, files }: Directory) -> Response {
+fn index_page<'a>(
+    path: &FolderPath,
+    folders: impl Iterator<Item = &'a String>,
+    files: impl Iterator<Item = &'a str>,
+) -> Response {
     let page = html! {
         (DOCTYPE)
         title { (path) }
         ul {
-            @for name in &folders { li { a href=(folder_url(&path.join(name))) { (name) "/" } } }
-            @for file in &files { li { a href=(url_in(path, &file.name)) { (file.name) } } }
+            @for name in folders { li { a href=(folder_url(&path.join(name))) { (name) "/" } } }
+            @for name in files { li { a href=(url_in(path, name)) { (name) } } }
         }
     };
     Html(page.0).into_response()

@@ -102,6 +102,10 @@ fn form(call: &Call, folder: Markup) -> Markup {
                     span { "Choose a folder" } input #directory type="file" webkitdirectory;
                 }
             }
+            label.row #all-files hidden {
+                input type="checkbox";
+                "Keep all other files too, even those that belong to no video"
+            }
             (folder)
             @if call.caller.account().is_some() {
                 label.row {
@@ -130,6 +134,7 @@ fn form(call: &Call, folder: Markup) -> Markup {
             .row { button.primary { "Upload" } a #uploaded.button hidden { "Open the folder" } }
         }
         p #tally role="status" {}
+        p #kept role="status" {}
         p #albums aria-live="polite" {}
         ul #transfers {}
         template {

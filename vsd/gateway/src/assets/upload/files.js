@@ -11,6 +11,14 @@ import { request } from './requests.js';
 
 /** @typedef {Chosen & {subtitles: Chosen[], companions: Chosen[]}} ChosenVideo */
 
+/**
+ * Files that are kept for the same videos, or without any for their folder.
+ *
+ * @typedef {{videos: Chosen[], hasPreviews: boolean, files: Chosen[]}} Group
+ */
+
+/** @typedef {{videos: ChosenVideo[], groups: Group[], leftOut: Chosen[], exports: string[]}} Plan */
+
 export const FILES_MAX = 10_000;
 const DEPTH_MAX = 32;
 /** The library would leave these folders out, and they may be huge or unreadable. */
@@ -27,30 +35,35 @@ export const fromField = (files) =>
   [...(files ?? [])].map((file) => ({ file, path: file.webkitRelativePath || file.name }));
 
 /**
- * Collects the dropped files, including those in folders. Stops once it has more than `FILES_MAX`.
+ * Returns a function that collects the dropped files, including those in folders. It stops once it
+ * has more than `FILES_MAX`.
  *
  * @param {DataTransfer} dropped
+ * @returns {(withHidden: boolean) => Promise<Chosen[]>}
  */
-export async function fromDrop(dropped) {
-  // The items are gone after the first `await`.
+export function fromDrop(dropped) {
+  // The items are gone once the event has ended.
   const entries = [...dropped.items].flatMap((item) => item.webkitGetAsEntry() ?? []);
-  if (entries.length === 0) return fromField(dropped.files);
+  const files = fromField(dropped.files);
 
-  /** @type {Chosen[]} */
-  const found = [];
-  for (const entry of entries) await collect(entry, found);
-  return found;
+  return async (withHidden) => {
+    /** @type {Chosen[]} */
+    const found = [];
+    for (const entry of entries) await collect(entry, found, withHidden);
+    return entries.length > 0 ? found : files;
+  };
 }
 
 /**
  * @param {FileSystemEntry} entry
  * @param {Chosen[]} found
+ * @param {boolean} withHidden
  */
-async function collect(entry, found) {
+async function collect(entry, found, withHidden) {
   const path = entry.fullPath.slice(1);
-  const isHidden =
-    /^\.(?!\.\.)/.test(entry.name) || SYSTEM_FOLDERS.includes(entry.name.toLowerCase());
-  if (found.length > FILES_MAX || (isHidden && path.includes('/'))) return;
+  const isHidden = /^\.(?!\.\.)/.test(entry.name);
+  const isSkipped = (isHidden && !withHidden) || SYSTEM_FOLDERS.includes(entry.name.toLowerCase());
+  if (found.length > FILES_MAX || (isSkipped && path.includes('/'))) return;
   if (path.split('/').length > DEPTH_MAX)
     throw new Error(`It is more than ${DEPTH_MAX} folders deep.`);
 
@@ -66,28 +79,41 @@ async function collect(entry, found) {
     /** @type {FileSystemEntry[]} */
     const batch = await new Promise((resolve, reject) => reader.readEntries(resolve, reject));
     if (batch.length === 0) return;
-    for (const inner of batch) await collect(inner, found);
+    for (const inner of batch) await collect(inner, found, withHidden);
   }
 }
 
 /**
  * @param {Chosen[]} chosen
- * @returns {Promise<{videos: ChosenVideo[], leftOut: Chosen[], exports: string[]}>}
+ * @param {boolean} allFiles
+ * @returns {Promise<Plan>}
  */
-export async function sortOut(chosen) {
+export async function sortOut(chosen, allFiles) {
   const files = chosen.map(({ file, path }) => ({ path, bytes: file.size, media_type: file.type }));
   const response = await request('/upload/plan', {
     method: 'POST',
     headers: { 'Content-Type': 'application/json' },
-    body: JSON.stringify({ files }),
+    body: JSON.stringify({ files, all_files: allFiles }),
   });
 
-  /** @type {{videos: {file: number, subtitles: number[], poster: number | null}[], left_out: number[], exports: string[]}} */
+  /**
+   * @type {{
+   *   videos: {file: number, subtitles: number[], poster: number | null}[],
+   *   groups: {videos: number[], has_previews: boolean, files: number[]}[],
+   *   left_out: number[],
+   *   exports: string[],
+   * }}
+   */
   const plan = await response.json();
   const videos = plan.videos.map(({ file, subtitles, poster }) => ({
     ...chosen[file],
     subtitles: subtitles.map((at) => chosen[at]),
     companions: subtitles.concat(poster ?? []).map((at) => chosen[at]),
   }));
-  return { videos, leftOut: plan.left_out.map((at) => chosen[at]), exports: plan.exports };
+  const groups = plan.groups.map((group) => ({
+    videos: group.videos.map((at) => chosen[at]),
+    hasPreviews: group.has_previews,
+    files: group.files.map((at) => chosen[at]),
+  }));
+  return { videos, groups, leftOut: plan.left_out.map((at) => chosen[at]), exports: plan.exports };
 }

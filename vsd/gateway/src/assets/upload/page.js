@@ -3,12 +3,13 @@
 import { counted, need, RETRY_MS, sleep } from '../dom.js';
 import { forgetFiles, rememberBatch, unfinishedFiles } from './batches.js';
 import { FILES_MAX, folderOf, fromDrop, fromField, sortOut } from './files.js';
+import { announce, keepFiles } from './kept.js';
 import { LOGGED_OUT, loginLink, Refusal, request, TOO_LARGE } from './requests.js';
 import { takeSharedFiles } from './share-sheet.js';
 import { KEY_PREFIX, keyOf, Transfer } from './transfer.js';
 import { keepAwake } from './wake-lock.js';
 
-/** @import { Chosen, ChosenVideo } from './files.js' */
+/** @import { Chosen, ChosenVideo, Group, Plan } from './files.js' */
 
 const NAMED_MAX = 3;
 /** The fields that a resumed batch keeps. */
@@ -18,12 +19,18 @@ const form = need('#upload', HTMLFormElement);
 const dropZone = need('#drop', HTMLElement);
 const summary = need('#chosen', HTMLElement);
 const submit = need('button.primary', HTMLButtonElement, form);
+const allFilesLabel = need('#all-files', HTMLElement);
+const allFiles = need('input', HTMLInputElement, allFilesLabel);
 const FOLDER_KEY = `last-folder ${form.dataset.account ?? ''}`;
 
 /** @type {Map<string, Transfer>} */
 const transfers = new Map();
-/** @type {ChosenVideo[]} What the button will upload. */
-let batch = [];
+/** @type {Plan} */
+const NOTHING = { videos: [], groups: [], leftOut: [], exports: [] };
+/** What the button will upload. */
+let batch = NOTHING;
+/** @type {(withHidden: boolean) => Promise<Chosen[]>} Lists what was chosen last. */
+let listChoice = async () => [];
 /** @type {Chosen[]} The response for an earlier choice may come later. */
 let latestChoice = [];
 let queue = Promise.resolve();
@@ -38,9 +45,25 @@ function namesOf(files) {
 }
 
 /** @param {Chosen[]} chosen */
-async function choose(chosen) {
+const choose = (chosen) => chooseBy(async () => chosen);
+
+/** @param {typeof listChoice} list */
+async function chooseBy(list) {
+  listChoice = list;
+  latestChoice = [];
+  offer(NOTHING);
+
+  try {
+    const chosen = await list(allFiles.checked);
+    if (listChoice === list) await plan([...chosen]);
+  } catch (error) {
+    summary.textContent = `Cannot read the selection. ${error instanceof Error ? error.message : ''}`;
+  }
+}
+
+/** @param {Chosen[]} chosen */
+async function plan(chosen) {
   latestChoice = chosen;
-  offer([], []);
   if (chosen.length > FILES_MAX) {
     summary.textContent = `Choose at most ${FILES_MAX} files at a time.`;
     return;
@@ -50,8 +73,8 @@ async function choose(chosen) {
   summary.textContent = 'Looking for videos…';
   while (latestChoice === chosen) {
     try {
-      const { videos, leftOut, exports } = await sortOut(chosen);
-      if (latestChoice === chosen) offer(videos, leftOut, exports);
+      const sorted = await sortOut(chosen, allFiles.checked);
+      if (latestChoice === chosen) offer(sorted);
       return;
     } catch (error) {
       if (latestChoice !== chosen || !explainFailure(error)) return;
@@ -79,23 +102,23 @@ function explainFailure(error) {
   return false;
 }
 
-/**
- * @param {ChosenVideo[]} videos
- * @param {Chosen[]} leftOut
- * @param {string[]} exports The chosen folders that only `vsctl` can upload.
- */
-function offer(videos, leftOut, exports = []) {
-  batch = videos;
-  submit.disabled = videos.length === 0;
+/** @param {Plan} sorted */
+function offer(sorted) {
+  const { videos, groups, leftOut, exports } = sorted;
+  batch = sorted;
+  submit.disabled = videos.length === 0 && groups.length === 0;
   need('[name=title]', HTMLInputElement).disabled = videos.length > 1;
 
   const isResumed = showEarlierFields(videos);
   const companions = videos.flatMap((video) => video.companions);
+  const shown = new Set(companions);
+  const kept = groups.flatMap((group) => group.files).filter((file) => !shown.has(file));
   const lines = [
     ...exports.map(refusalOfExport),
     videos.length > 0 && `${counted(videos.length, 'video')} to upload: ${namesOf(videos)}`,
     isResumed && 'This resumes an earlier upload, with its folder, viewers and tags.',
     companions.length > 0 && `Subtitles and posters: ${namesOf(companions)}`,
+    kept.length > 0 && `${counted(kept.length, 'other file')} to keep: ${namesOf(kept)}`,
     leftOut.length > 0 &&
       `${counted(leftOut.length, 'other file')} will not be uploaded: ${namesOf(leftOut)}`,
   ];
@@ -214,6 +237,23 @@ function enqueueAll(videos, typed) {
   );
 }
 
+/**
+ * @param {ChosenVideo[]} videos
+ * @param {Group[]} groups
+ * @param {(video?: Chosen) => string} folderFor
+ */
+function enqueueOtherFiles(videos, groups, folderFor) {
+  announce(groups);
+  unsent += 1;
+  keepAwake(true);
+
+  queue = queue.then(async () => {
+    await keepFiles(videos, groups, (video) => transfers.get(keyOf(video))?.video, folderFor);
+    unsent -= 1;
+    keepAwake(unsent > 0);
+  });
+}
+
 /** @param {string} name */
 function offerFolder(name) {
   const href = `/browse/folders?${new URLSearchParams({ name })}`;
@@ -230,7 +270,7 @@ function uploadBatch(event) {
   const unfinished = unfinishedFiles();
   /** @type {Map<Record<string, string> | undefined, ChosenVideo[]>} */
   const byEarlier = new Map();
-  for (const video of batch) {
+  for (const video of batch.videos) {
     const earlier = unfinished.get(keyOf(video));
     if (!byEarlier.has(earlier)) byEarlier.set(earlier, []);
     byEarlier.get(earlier)?.push(video);
@@ -238,6 +278,14 @@ function uploadBatch(event) {
   for (const [earlier, videos] of byEarlier) {
     enqueueAll(videos, earlier ? resumedFields(typed, earlier) : typed);
   }
+
+  const before = untouched;
+  /** @param {Chosen} [video] */
+  const folderFor = (video) => {
+    const earlier = video && typed.folder === before.folder && unfinished.get(keyOf(video));
+    return (earlier ? earlier.folder : typed.folder).trim();
+  };
+  enqueueOtherFiles(batch.videos, batch.groups, folderFor);
 
   tally();
 
@@ -256,7 +304,8 @@ function tally() {
   const unplayable = count('[data-outcome=failed][data-video]');
   const trashed = count('[data-outcome=trashed]');
   const guessed = count('[data-guessed-date]');
-  const ready = `${count('[data-outcome=ready]')} of ${counted(count(''), 'video')} ready`;
+  const ready =
+    count('') > 0 && `${count('[data-outcome=ready]')} of ${counted(count(''), 'video')} ready`;
   need('#tally', HTMLElement).textContent = [
     ready,
     unplayable > 0 && `${unplayable} stored but not playable`,
@@ -306,6 +355,9 @@ async function chooseSharedFiles() {
 }
 
 function listenToFields() {
+  allFilesLabel.hidden = false;
+  allFiles.addEventListener('change', () => chooseBy(listChoice));
+
   dropZone.classList.add('ready');
   for (const label of dropZone.querySelectorAll('label')) {
     Object.assign(label, { hidden: false, className: 'button' });
@@ -332,10 +384,7 @@ function listenToDrops() {
     dropZone.classList.remove('over');
     if (!event.dataTransfer) return;
 
-    fromDrop(event.dataTransfer).then(choose, (error) => {
-      choose([]);
-      summary.textContent = `Cannot read the selection. ${error.message}`;
-    });
+    chooseBy(fromDrop(event.dataTransfer));
   });
 }
 

@@ -4,6 +4,7 @@
 // after a reload it asks for the file again.
 
 import { need, RETRY_MS, sleep } from '../dom.js';
+import { sendPiece } from './pieces.js';
 import { asSentence, LOGGED_OUT, loginLink, Refusal, request, TOO_LARGE } from './requests.js';
 
 /** @import { Chosen, ChosenVideo } from './files.js' */
@@ -28,17 +29,11 @@ import { asSentence, LOGGED_OUT, loginLink, Refusal, request, TOO_LARGE } from '
 
 /** Several people may share a browser. */
 export const KEY_PREFIX = `upload:${need('#upload', HTMLElement).dataset.account ?? ''}/`;
-const ENDED_STATES = ['ready', 'failed', 'rejected', 'aborted'];
+export const ENDED_STATES = ['ready', 'failed', 'rejected', 'aborted'];
 const POLL_MS = 500;
 const POLL_STORED_MS = 3000;
-/** Pieces grow and shrink so that each takes about this long. */
-const PIECE_MS = 1000;
-const PIECE_BYTES_MIN = 32 << 10;
 
-/** What one upload has learnt about the way to the library holds for the next. */
-const pieces = { bytes: 1 << 20, bytesMax: 64 << 20 };
-
-/** @param {ChosenVideo} video */
+/** @param {Chosen} video */
 export const keyOf = ({ file, path }) => `${KEY_PREFIX}${file.size}/${file.lastModified}/${path}`;
 
 /** @param {Chosen[]} files */
@@ -54,6 +49,8 @@ export class Transfer {
   #remarks = [];
   /** Where the finished video is, and who sees it. */
   #place = '';
+  /** @type {{id: string, isOwn: boolean} | undefined} Its video, once that is stored and not in the trash. */
+  video;
 
   /** @param {string} key */
   constructor(key) {
@@ -242,8 +239,7 @@ export class Transfer {
     let offset = durable;
     while (offset < this.size - 1) {
       this.#show(this.#amount(offset), offset);
-      const end = Math.min(offset + pieces.bytes, this.size - 1);
-      offset = await this.#sendPiece(video.file.slice(offset, end), offset);
+      offset = await sendPiece(this.url, video.file.slice(0, -1), offset, this.#stop.signal);
     }
 
     const body = formWith(video.companions);
@@ -257,34 +253,6 @@ export class Transfer {
       const dropped = isTooMuch && video.companions.pop();
       if (!dropped) throw error;
       this.#remarks.push(`${dropped.file.name} was too large to include`);
-    }
-  }
-
-  /**
-   * @param {Blob} body
-   * @param {number} offset
-   * @returns {Promise<number>} Where to go on.
-   */
-  async #sendPiece(body, offset) {
-    const headers = {
-      'Content-Type': 'application/offset+octet-stream',
-      'Upload-Offset': String(offset),
-    };
-    const half = Math.max(Math.floor(body.size / 2), PIECE_BYTES_MIN);
-    const began = Date.now();
-
-    try {
-      const answer = await this.#request(this.url, { method: 'PATCH', headers, body });
-      const doubled = Math.min(Math.max(pieces.bytes, body.size * 2), pieces.bytesMax);
-      pieces.bytes = Date.now() - began < PIECE_MS ? doubled : half;
-      return Number(answer.headers.get('Upload-Offset'));
-    } catch (error) {
-      // Some proxies hang up on a large piece instead of answering, so any failure halves it.
-      pieces.bytes = half;
-      const isTooLarge = error instanceof Refusal && error.status === TOO_LARGE;
-      if (!isTooLarge || body.size <= PIECE_BYTES_MIN) throw error;
-      pieces.bytesMax = half;
-      return offset;
     }
   }
 
@@ -313,6 +281,7 @@ export class Transfer {
   #showProcessing(session) {
     const { state, video_id: video, error, stored, warnings, notices } = session;
     if (video) need('a', HTMLAnchorElement, this.row).href = `/watch/${video}`;
+    if (video && !session.is_trashed) this.video = { id: video, isOwn: !session.is_of_another };
 
     if (video && session.is_trashed) {
       this.#offerRestore(video, session.title);

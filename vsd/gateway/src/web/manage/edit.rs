@@ -14,8 +14,12 @@ use vs_core::{
     media::details::TrackFlag,
     media::menu::labels,
     text::counted,
+    unit::human_bytes,
 };
-use vs_library::artwork::Artwork;
+use vs_library::{
+    artwork::Artwork,
+    kept::{Extent, path::KeptPath},
+};
 use vs_wire::v1::{self, Consistency};
 use vsd_access::video_edit::NewViewers;
 use vsd_base::{
@@ -334,6 +338,7 @@ async fn forms(
         gateway.library().list_related(&call.caller, std::slice::from_ref(&video.id)).await?;
     let exposed = gateway.count_exposures(&call.caller, id).await?;
     let stopped = count_stopped_links(gateway, call, video).await?;
+    let kept = gateway.library().detail(&call.caller, &video.id, Consistency::Stale).await?.files;
     let history = gateway.library().view_history(&call.caller, id)?;
 
     Ok(html! {
@@ -373,12 +378,37 @@ async fn forms(
             (buttons("Save", &back))
         }
         (files(gateway, call, id)?)
+        (kept_files(&video.id, &kept))
         @if let Some(history) = &history { (view_chart(history)) }
         h2 { "Trash" }
         form method="post" action=(back) {
             button name="action" value="trash" { "Move to the trash" }
         }
     })
+}
+
+fn kept_files(video: &str, files: &[v1::StoredFile]) -> Markup {
+    let files = files
+        .iter()
+        .filter_map(|file| Some((KeptPath::new(&file.path), Extent::from(file.extent.as_ref()?))));
+    let files = Vec::from_iter(files);
+
+    html! {
+        @if !files.is_empty() {
+            h2 #kept { "Uploaded files" }
+            p.muted { "Only those who may edit this video get them." }
+            ul.lines {
+                @for (path, extent) in &files {
+                    li {
+                        a href={ "/videos/" (video) "/files/" (extent.sha256) } title=(path) {
+                            bdi { (KeptPath::new(path.name())) }
+                        }
+                        span.muted { (human_bytes(extent.bytes)) }
+                    }
+                }
+            }
+        }
+    }
 }
 
 fn picture_label(track: &str) -> &'static str {

@@ -1,0 +1,193 @@
+// Keeps the paths of a batch's videos and the files around them, once the videos are stored.
+
+import { counted, need, RETRY_MS, sleep } from '../dom.js';
+import { sendPiece } from './pieces.js';
+import { asSentence, LOGGED_OUT, Refusal, request } from './requests.js';
+import { ENDED_STATES } from './transfer.js';
+
+/** @import { Chosen, Group } from './files.js' */
+/** @import { Session, Transfer } from './transfer.js' */
+
+const NAMES_PER_REQUEST = 1000;
+const POLL_MS = 50;
+
+/** All batches since the page was loaded. */
+const files = { waiting: 0, kept: 0, lost: 0 };
+let lastFailure = '';
+
+function showStatus() {
+  need('#kept', HTMLElement).textContent = [
+    files.kept > 0 && `${counted(files.kept, 'other file')} kept.`,
+    files.waiting > 0 && `${counted(files.waiting, 'other file')} to go. Keep your files.`,
+    files.lost > 0 && `${counted(files.lost, 'other file')} not kept.`,
+    lastFailure && `${lastFailure}.`,
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+/** @param {Group[]} groups */
+export function announce(groups) {
+  for (const group of groups) files.waiting += group.files.length;
+  showStatus();
+}
+
+/**
+ * @param {Chosen[]} videos
+ * @param {Group[]} groups Those that were announced.
+ * @param {(video: Chosen) => Transfer['video']} storedAs
+ * @param {(video?: Chosen) => string} folderFor The folder of the library that a video's path is below.
+ */
+export async function keepFiles(videos, groups, storedAs, folderFor) {
+  if (groups.length > 0 || videos.some(({ path }) => path.includes('/'))) {
+    await nameVideos(videos, storedAs, folderFor).catch(noteFailure);
+  }
+
+  for (const group of groups) {
+    const stored = group.videos.flatMap((video) => storedAs(video) ?? []);
+    const description = {
+      folder: folderFor(group.videos[0]),
+      videos: stored.filter(({ isOwn }) => isOwn).map(({ id }) => id),
+      subject: group.videos.length === 1 ? group.videos[0].file.name.replace(/\.[^.]*$/, '') : null,
+      has_previews: group.hasPreviews,
+    };
+
+    const isOrphaned = group.videos.length > 0 && stored.length === 0;
+    const rest = isOrphaned ? group.files : await sendPacks(description, group.files);
+    files.waiting -= rest.length;
+    files.lost += rest.length;
+    showStatus();
+  }
+}
+
+/** @param {unknown} error */
+function noteFailure(error) {
+  const isUnreadable = error instanceof DOMException || !(error instanceof Error);
+  lastFailure = isUnreadable ? 'A file cannot be read' : asSentence(error.message);
+  showStatus();
+}
+
+/**
+ * @param {Chosen[]} videos
+ * @param {(video: Chosen) => Transfer['video']} storedAs
+ * @param {(video: Chosen) => string} folderFor
+ */
+async function nameVideos(videos, storedAs, folderFor) {
+  const own = videos.filter((video) => storedAs(video)?.isOwn);
+
+  for (const [folder, inFolder] of Map.groupBy(own, folderFor)) {
+    const names = inFolder.map((video) => ({
+      video: storedAs(video)?.id,
+      path: video.path,
+      modified_ms: Math.max(video.file.lastModified, 0),
+    }));
+
+    for (let at = 0; at < names.length; at += NAMES_PER_REQUEST) {
+      await post('/upload/names', { folder, names: names.slice(at, at + NAMES_PER_REQUEST) });
+    }
+  }
+}
+
+/**
+ * @param {object} description What the library has to know of the files.
+ * @param {Chosen[]} chosen
+ * @returns {Promise<Chosen[]>} The files that were not kept.
+ */
+async function sendPacks(description, chosen) {
+  let rest = chosen;
+
+  try {
+    while (rest.length > 0) {
+      const taken = await sendPack(description, rest);
+      rest = rest.slice(taken);
+      files.waiting -= taken;
+      files.kept += taken;
+      showStatus();
+    }
+  } catch (error) {
+    noteFailure(error);
+  }
+  return rest;
+}
+
+/**
+ * @param {object} description
+ * @param {Chosen[]} chosen
+ * @returns {Promise<number>} How many of the first files are stored now.
+ */
+async function sendPack(description, chosen) {
+  const listed = chosen.map(({ file, path }) => ({
+    path,
+    bytes: file.size,
+    modified_ms: Math.max(file.lastModified, 0),
+  }));
+  const answer = await post('/upload/packs', { ...description, files: listed });
+
+  /** @type {{url: string, before: string[], end: string}} */
+  const { url, before, end } = await answer.json();
+  const taken = chosen.slice(0, before.length).map(({ file }) => file);
+  const pack = new Blob([
+    ...taken.flatMap((file, at) => [decoded(before[at]), file]),
+    decoded(end),
+  ]);
+
+  const session = await untilDone(async () => {
+    /** @type {Session} */
+    const now = await (await request(url, {})).json();
+    if (ENDED_STATES.includes(now.state)) return now;
+
+    if (now.state === 'receiving') await sendRest(url, pack, taken, now.durable_bytes);
+    else await sleep(POLL_MS);
+    return undefined;
+  });
+
+  if (session.state !== 'ready') throw new Error(session.error ?? 'The upload was cancelled');
+  return taken.length;
+}
+
+/**
+ * @param {string} url
+ * @param {Blob} pack
+ * @param {File[]} contents
+ * @param {number} durable
+ */
+async function sendRest(url, pack, contents, durable) {
+  // This fails clearly if a file has changed, whereas a request with it only breaks off.
+  for (const file of contents) await file.slice(0, 1).arrayBuffer();
+
+  // A library that has all bytes finishes the upload when it is asked for its offset.
+  if (durable === pack.size) await request(url, { method: 'HEAD' });
+  for (let offset = durable; offset < pack.size;) offset = await sendPiece(url, pack, offset);
+}
+
+/** @param {string} base64 */
+const decoded = (base64) => Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0));
+
+/**
+ * @param {string} url
+ * @param {object} body
+ */
+function post(url, body) {
+  const headers = { 'Content-Type': 'application/json' };
+  return untilDone(() => request(url, { method: 'POST', headers, body: JSON.stringify(body) }));
+}
+
+/**
+ * Repeats a step until it has a result, also after every failure that may pass.
+ *
+ * @template T
+ * @param {() => Promise<T | undefined>} step
+ * @returns {Promise<T>}
+ */
+async function untilDone(step) {
+  for (;;) {
+    try {
+      const result = await step();
+      if (result !== undefined) return result;
+    } catch (error) {
+      const isFinal = error instanceof Refusal && !error.mayPass && error.status !== LOGGED_OUT;
+      if (isFinal || error instanceof DOMException) throw error;
+      await sleep(RETRY_MS);
+    }
+  }
+}
