@@ -24,7 +24,7 @@ use crate::{
         logs, ls, maintenance, node, playlist, rebalance, redundancy, repair, search, series,
         settings, shortcuts, show, space, status, tier, top, track,
         upload::{self, session},
-        video,
+        verify, video,
     },
     completion,
     help::{HELP_COLUMNS, commands_page, options_page},
@@ -68,6 +68,7 @@ pub fn manual() -> Manual {
 pub(crate) enum Commands {
     #[command(alias = "create")]
     Upload(Box<upload::UploadArgs>),
+    Verify(verify::VerifyArgs),
     Import(import::ImportArgs),
     Export(backup::export::ExportArgs),
     #[command(alias = "list")]
@@ -198,6 +199,7 @@ impl Commands {
     pub(crate) fn is_long_running(&self) -> bool {
         match self {
             Self::Upload(_)
+            | Self::Verify(_)
             | Self::Import(_)
             | Self::Export(_)
             | Self::Download(_)
@@ -294,6 +296,7 @@ impl Commands {
     pub(crate) async fn run(self, app: &App) -> anyhow::Result<Exit> {
         match self {
             Self::Upload(args) => upload::run(*args, app).await,
+            Self::Verify(args) => Box::pin(verify::run(args, app)).await,
             Self::Export(args) => Box::pin(backup::export::run(args, app)).await,
             Self::Import(args) => Box::pin(import::run(args, app)).await,
             Self::Ls(args) | Self::Find(args) => ls::run(args, app).await,

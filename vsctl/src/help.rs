@@ -16,7 +16,7 @@ struct Group {
 const GROUPS: [Group; 5] = [
     Group {
         heading: "Library",
-        common: "upload import live ls search show play download rename tag mv folder playlist rm restore",
+        common: "upload verify import live ls search show play download rename tag mv folder playlist rm restore",
         others: "export trash purge find open edit clip video series track chat session",
     },
     Group {

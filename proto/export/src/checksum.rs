@@ -10,6 +10,14 @@ use vs_core::hash::{Hash, Hasher};
 
 /// Returns the length and the SHA-256 of a file.
 pub async fn length_and_hash(path: &Path) -> io::Result<(u64, Hash)> {
+    length_and_hash_with_progress(path, |_| {}).await
+}
+
+/// Like [`length_and_hash`]. `on_read` gets the length of each block that was read.
+pub async fn length_and_hash_with_progress(
+    path: &Path,
+    on_read: impl Fn(u64) + Send + 'static,
+) -> io::Result<(u64, Hash)> {
     let path = path.to_owned();
     let reading = tokio::task::spawn_blocking(move || {
         let mut file = File::open(path)?;
@@ -20,6 +28,7 @@ pub async fn length_and_hash(path: &Path) -> io::Result<(u64, Hash)> {
         while let length @ 1.. = file.read(&mut buffer)? {
             hasher.update(&buffer[..length]);
             bytes += length as u64;
+            on_read(length as u64);
         }
         Ok((bytes, hasher.finish()))
     });

@@ -47,6 +47,8 @@ pub struct AddedVideo {
     title: String,
     sha256: String,
     is_duplicate: bool,
+    #[serde(default)]
+    pub is_pack: bool,
     /// Its line in the archive file of yt-dlp.
     source: Option<String>,
     /// The path below the top and the SHA-256 of each of its files.
@@ -195,11 +197,12 @@ impl<'a> ExportFolder<'a> {
         files.extend(beside.map(|(file, sha256)| (self.below_top(file), sha256.to_owned())));
 
         let detail = video.to_detail();
+        let is_pack = video.pack().is_some();
         for nfo in [NfoFile::of_video(&detail, path), NfoFile::of_series(&detail, self.root, path)]
             .into_iter()
             .flatten()
         {
-            if nfo.write_or_update()? {
+            if !is_pack && nfo.write_or_update()? {
                 files.push((self.below_top(&nfo.path), hash_of(&nfo.text)));
             }
         }
@@ -211,6 +214,7 @@ impl<'a> ExportFolder<'a> {
             title: video.title,
             sha256: video.sha256,
             is_duplicate: video.is_duplicate,
+            is_pack,
             files,
         };
         self.sums.extend(added.files.iter().cloned());

@@ -22,6 +22,7 @@ use vs_library::{
     file_names::portable_name,
     files::kinds::EXPORTED_JSON_ENDING,
     folder::{FOLDER_TAG, FolderPath},
+    kept::Pack,
     marks::Mark,
     naming::{StoredNames, VideoFacts},
 };
@@ -165,6 +166,19 @@ impl ExportedVideo {
             _ if self.file_modified_ms > 0 => self.file_modified_ms,
             _ => self.created_at_ms,
         }
+    }
+
+    /// Returns the description of a file, if that is a pack of an export.
+    #[must_use]
+    pub fn pack_at(file: &Path) -> Option<Self> {
+        let is_tar = file.extension().is_some_and(|extension| extension == "tar");
+        is_tar.then(|| Self::beside(file))?.ok()?.filter(|exported| exported.pack().is_some())
+    }
+
+    /// Returns whom its files belong to, if it is a [pack](vs_library::kept).
+    #[must_use]
+    pub fn pack(&self) -> Option<&Pack> {
+        self.facts.known.kept.as_ref()?.pack.as_ref()
     }
 
     /// Reads the file beside a video, if there is one. One that is damaged is an error, since the video may be private.

@@ -12,6 +12,7 @@ use std::{
 use jiff::{civil::DateTime, tz::TimeZone};
 use vs_core::{
     error::{ErrorCode, Failure},
+    hash::Hash,
     limit::SHORT_ID_CHARS,
     natural::NaturalKey,
     text::{fold, is_same_text},
@@ -274,7 +275,8 @@ impl Filter {
             video.match_kind(pattern).is_some()
                 || text.split_whitespace().all(|word| has_word(video, word))
         };
-        self.words.iter().all(|word| has_word(video, word))
+        // Only the library knows the hashes of kept files, and has listed just the videos that have them.
+        self.words.iter().all(|word| word.parse::<Hash>().is_ok() || has_word(video, word))
             && self.patterns.iter().all(matches_pattern)
     }
 }

@@ -7,6 +7,7 @@ use serde::Serialize;
 use vs_core::manifest::TrackKind;
 use vs_library::{
     dates::{date::LocalDate, period::Period},
+    kept::path::KeptPath,
     marks::MarkKind,
 };
 use vs_wire::v1::{self, SessionState, VideoStatus};
@@ -76,6 +77,10 @@ keyed_row! {
         date: DateOfVideo = DateOfVideo::new(video),
         /// Whether a backup has it. One that has failed its last check does not count.
         backed_up: bool = video.is_backed_up,
+        /// The name that its file was uploaded with.
+        file_name: String = video.file_name.clone(),
+        /// Of the uploaded file.
+        sha256: Option<String> = hash_text(&video.sha256),
     }
 }
 
@@ -279,6 +284,23 @@ row! {
         backed_up: bool = video.is_backed_up,
         /// For operators: those backups, each by its name or else by its place.
         backups: Vec<String> = video.backups.clone(),
+        /// For those who may change it: the first 1,000 files that it was uploaded as and with.
+        files: Vec<KeptFileRow> = detail.files.iter().map(KeptFileRow::new).collect(),
+    }
+}
+
+row! {
+    /// A file that is kept as it was uploaded.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "KeptFile")]
+    pub struct KeptFileRow(file: &v1::StoredFile) {
+        /// From the top of the library.
+        path: String = KeptPath::new(&file.path).to_local().to_string_lossy().into_owned(),
+        bytes: u64 = file.extent.as_ref().map_or(0, |extent| extent.bytes),
+        sha256: Option<String> = file.extent.as_ref().and_then(|extent| hash_text(&extent.sha256)),
+        modified_at: Option<Timestamp> = timestamp(file.modified_at_ms),
+        /// The id of the video or the pack that has its bytes.
+        stored_in: String = file.holder.clone(),
     }
 }
 

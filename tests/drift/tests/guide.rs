@@ -61,7 +61,8 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsd start", "trap 'vsd stop' EXIT; vsd init", End::Succeeds),
     ("vsd stop", STARTED, End::Succeeds),
     ("vsd status", STARTED, End::Succeeds),
-    ("vsctl upload test-clip.mp4", "cp bunny.mp4 test-clip.mp4", End::Succeeds),
+    ("vsctl upload -r test-clips", "mkdir test-clips && cp bunny.mp4 test-clips", End::Succeeds),
+    ("vsctl verify /media/card", "", End::Refused(9)),
     (
         "vsd init --config /etc/vsd.toml --user vsd --join",
         "vsctl node token > join.token; cp join.token file",
@@ -179,6 +180,7 @@ const CASES: &[(&str, &str, End)] = &[
 const NAMES: &[(&str, &str)] = &[
     ("docker compose exec -T n1 ", ""),
     ("/mnt/a/chunks /mnt/b/chunks", "stopped/chunks"),
+    ("/media/card", "Videos"),
     ("kubectl exec vsd-0 -- ", ""),
     ("/run/v-stack/", ""),
     ("schedule /media/", "schedule $HOME/"),
@@ -444,6 +446,7 @@ macro_rules! test_pages {
 
 test_pages! {
     readme: "README.md",
+    cards: "man/guide/use/cards.md",
     extract: "man/guide/operate/extract.md",
     first_backup: "man/guide/start/first-backup.md",
     first_library: "man/guide/start/first-library.md",

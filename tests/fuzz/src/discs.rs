@@ -16,7 +16,7 @@ pub(crate) fn accepts(bytes: &[u8]) -> bool {
 
     let image_bytes = UNUSED_BYTES + bytes.len() as u64;
     assert!(
-        dvd.main_title.iter().flat_map(|part| &part.range).all(|range| range.end <= image_bytes),
+        dvd.title.iter().flat_map(|part| &part.range).all(|range| range.end <= image_bytes),
         "{dvd:?}"
     );
     !dvd.is_cut_off()

@@ -265,7 +265,7 @@ fn a_folder_gives_its_films_with_their_subtitles_and_posters() {
 }
 
 #[test]
-fn a_dvd_is_one_video_without_its_menus() {
+fn each_title_of_a_dvd_is_one_video_without_its_menu() {
     let node = start_node();
     let original = generated::everyday().join("interlaced.vob");
     let tools = node.tools();
@@ -282,11 +282,8 @@ fn a_dvd_is_one_video_without_its_menus() {
     ] {
         fs::write(disc.join(name).with_extension("VOB"), bytes).expect("the part is written");
     }
-    tools
-        .vsctl(&["upload", "-r", "discs"])
-        .ok()
-        .says(&["cat discs/Wedding/VIDEO_TS/VTS_01_1.VOB | vsctl upload -"]);
-    assert_eq!(tools.ls(&[]).len(), 1);
+    tools.vsctl(&["upload", "-r", "discs"]).ok().says(&["Wedding - title 1"]);
+    assert_eq!(tools.ls(&[]).len(), 2);
     assert_eq!(tools.download("Wedding", &node.work_dir().join("back")), sha256(&original));
 }
 

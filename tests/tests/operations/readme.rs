@@ -28,7 +28,7 @@ fn the_first_use_works_when_it_is_pasted() {
     for name in ["VSD_NODE_LISTEN", "VSCTL_ENDPOINT", "VSPLAY_ENDPOINT"] {
         shell.env(name, tools.endpoint());
     }
-    program::run(&mut shell).ok().says(&["test-clip", "Consensus"]);
+    program::run(&mut shell).ok().says(&["test-clip", "1 of 1 file is intact", "Consensus"]);
 }
 
 /// An interactive zsh would pass a comment to the command, as arguments.

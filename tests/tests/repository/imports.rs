@@ -53,6 +53,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "testing",
             "grpc",
             "inbox",
+            "kept",
             "clip",
             "thumbnails",
             "encode",
@@ -93,7 +94,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "cluster", "pane", "map",
         ],
     ),
-    ("vsctl/transfer/src", &["download", "upload", "scan"]),
+    ("vsctl/transfer/src", &["download", "upload", "verify", "scan"]),
     (
         "vsplay/src",
         &[

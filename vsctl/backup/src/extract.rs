@@ -68,6 +68,7 @@ pub async fn run(
     let selected = selection.of(backup)?;
     let records = selected.records(context)?;
 
+    report.note_packs(&records);
     let export = as_export.then(|| open_export(backup, &records, to, context)).transpose()?;
     let mut extractor =
         Extractor { backup, to, context, export, taken: TakenPaths::default(), written_bytes: 0 };

@@ -1,8 +1,13 @@
 //! What became of each video in a run.
 
-use std::{collections::BTreeMap, fmt};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+};
 
 use vs_core::{error::Failure, id::VideoId};
+
+use crate::format::contents::Record;
 
 /// What a run did with a video, or found out about it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -92,6 +97,8 @@ pub struct VideoOutcome {
 /// Collects the outcomes of a run.
 pub struct Report<'a> {
     pub videos: Vec<VideoOutcome>,
+    /// Which of them are packs of kept files.
+    pub packs: BTreeSet<VideoId>,
     pub failures: Vec<Failure>,
     on_outcome: Box<dyn Fn(&VideoOutcome) + 'a>,
 }
@@ -105,7 +112,12 @@ impl fmt::Debug for Report<'_> {
 impl<'a> Report<'a> {
     /// `on_outcome` is called for each video while the run goes on.
     pub fn new(on_outcome: impl Fn(&VideoOutcome) + 'a) -> Self {
-        Self { videos: Vec::new(), failures: Vec::new(), on_outcome: Box::new(on_outcome) }
+        Self {
+            videos: Vec::new(),
+            packs: BTreeSet::new(),
+            failures: Vec::new(),
+            on_outcome: Box::new(on_outcome),
+        }
     }
 
     /// Notes what became of a video. A failure is kept for the end, with the video's name in it.
@@ -122,6 +134,12 @@ impl<'a> Report<'a> {
         let video = VideoOutcome { id, title: title.to_owned(), status, bytes };
         (self.on_outcome)(&video);
         self.videos.push(video);
+    }
+
+    pub(crate) fn note_packs<'r>(&mut self, records: impl IntoIterator<Item = &'r Record>) {
+        self.packs.extend(
+            records.into_iter().filter(|record| record.pack().is_some()).map(|record| record.id),
+        );
     }
 
     /// Notes a failure for each record that cannot be read. Their titles are unknown.

@@ -40,7 +40,9 @@ impl Selection {
         let words = Vec::from_iter(name.split_whitespace().map(fold));
         let has_words = |record: &&Record| {
             let title = fold(&record.title);
-            !words.is_empty() && words.iter().all(|word| title.contains(word))
+            record.pack().is_none()
+                && !words.is_empty()
+                && words.iter().all(|word| title.contains(word))
         };
         backup.records.values().filter(has_words).collect()
     }
@@ -73,7 +75,7 @@ pub(crate) struct Selected<'a> {
 }
 
 impl Selected<'_> {
-    /// The records that are asked for, oldest first. Fails if a name matches none.
+    /// The records that are asked for, oldest first, and packs after videos. Fails if a name matches none.
     pub(crate) fn records(&self, context: &Context) -> Result<Vec<Record>, Failure> {
         let Self { selection, backup, earlier } = self;
         let mut records = match earlier {
@@ -100,7 +102,9 @@ impl Selected<'_> {
         }
 
         if !selection.videos.is_empty() {
-            records.retain(|record| selection.videos.iter().any(|name| is_named(record, name)));
+            retain_with_packs(&mut records, |record| {
+                selection.videos.iter().any(|name| is_named(record, name))
+            });
         } else if !selection.removed {
             for former in records.extract_if(.., |record| !backup.records.contains_key(&record.id))
             {
@@ -111,7 +115,10 @@ impl Selected<'_> {
                 )));
             }
 
-            let removed = records.extract_if(.., |record| record.is_removed).count();
+            let removed = records
+                .extract_if(.., |record| record.is_removed)
+                .filter(|it| !it.follows_videos())
+                .count();
             if removed > 0 {
                 let videos = counted(removed, "video");
                 context.ui.message(&format!(
@@ -119,7 +126,7 @@ impl Selected<'_> {
                 ));
             }
         }
-        records.sort_by_key(|record| record.created_at_ms);
+        records.sort_by_key(|record| (record.pack().is_some(), record.created_at_ms));
         Ok(records)
     }
 
@@ -180,6 +187,19 @@ impl Selected<'_> {
         Err(Failure::new(ErrorCode::Integrity, what)
             .hint("the last run may have them: omit `--at`"))
     }
+}
+
+/// Keeps the chosen records and their packs, but no pack that was removed while its video stayed.
+fn retain_with_packs(records: &mut Vec<Record>, is_chosen: impl Fn(&Record) -> bool) {
+    let chosen = records.iter().filter(|record| is_chosen(record));
+    let is_removed = BTreeMap::from_iter(chosen.map(|record| (record.id, record.is_removed)));
+
+    records.retain(|record| {
+        let videos = record.pack().into_iter().flat_map(|pack| &pack.videos);
+        let mut of_chosen = videos.filter_map(|video| is_removed.get(video));
+        is_removed.contains_key(&record.id)
+            || of_chosen.any(|is_video_removed| *is_video_removed || !record.is_removed)
+    });
 }
 
 /// An earlier run changes the videos that are named, so a name has to mean one.

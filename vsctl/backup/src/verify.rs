@@ -83,6 +83,8 @@ async fn check_videos(
     let task = reporter.task("verify");
     task.start_stage("reading", "videos", 0, total, "videos");
 
+    report.note_packs(backup.records.values());
+
     let mut damaged = BTreeSet::new();
     for (record, done) in backup.records.values().zip(1..) {
         let files = [record.files.clone(), history.earlier_files(record)].concat();

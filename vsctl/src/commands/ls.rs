@@ -53,7 +53,7 @@ const WATCH_INTERVAL: Duration = Duration::from_secs(2);
 #[derive(Args, Debug, Default)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct LsArgs {
-    /// Only videos with all these words in title, text, tags or file name
+    /// Only videos with all these words, or with a file of this SHA-256
     #[arg(value_name = "WORD", add = ArgValueCompleter::new(completion::videos_and_folders))]
     pub(super) words: Vec<String>,
     /// Only videos that match all of these conditions

@@ -57,5 +57,6 @@ pub(crate) mod top;
 pub(crate) mod track;
 pub(crate) mod upgrade;
 pub(crate) mod upload;
+pub(crate) mod verify;
 pub(crate) mod video;
 mod widening;

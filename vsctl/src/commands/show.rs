@@ -1,4 +1,4 @@
-//! `vsctl show`: one video in detail.
+//! `vsctl show`: videos in detail.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -7,7 +7,7 @@ use clap_complete::ArgValueCompleter;
 use serde_json::Value;
 use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
-    error::Exit,
+    error::{ErrorCode, Exit, Failure},
     text::counted,
     unit::{format_hms, format_position},
 };
@@ -16,7 +16,7 @@ use vs_library::dates::date::DateSource;
 use vs_wire::v1;
 use vsctl_base::text::truncation_note;
 use vsctl_terminal::{
-    app::App,
+    app::{App, exit_for_batch},
     output::{
         self,
         human::{self, number, text},
@@ -43,13 +43,13 @@ Examples:
   vsctl show 8f3c2a1e
   vsctl show @last -o json";
 
-/// Show a video: its source, tracks, redundancy
+/// Show videos: source, tracks, files, redundancy
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct ShowArgs {
-    /// Id, unique prefix, exact title or @last
-    #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
-    pub(crate) id: String,
+    /// Ids, unique prefixes, exact titles or @last
+    #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos))]
+    pub(crate) ids: Vec<String>,
     /// List the fragments of this track instead
     #[arg(long, value_name = "TRACK")]
     fragments: Option<String>,
@@ -60,11 +60,43 @@ static VIDEO: Schema = Schema { id: "id", keys: keys::<VideoDetailRow>, columns:
 /// Runs `vsctl show`.
 pub(crate) async fn run(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
     if let Some(track) = &args.fragments {
-        return fragments::list(&args.id, track, app).await;
+        let [id] = &args.ids[..] else {
+            return Err(Failure::new(
+                ErrorCode::Invalid,
+                "`--fragments` works on only one video at a time",
+            )
+            .into());
+        };
+        return fragments::list(id, track, app).await;
     }
 
     VIDEO.check(&app.style)?;
-    let video = app.resolve_video(&args.id).await?;
+    let is_list =
+        args.ids.len() > 1 && !(app.style.is_for_people() && app.style.columns.is_empty());
+
+    let mut rows = Vec::new();
+    let mut failures = Vec::new();
+    for typed in &args.ids {
+        match fetch_detail(typed, app).await {
+            Ok(detail) => {
+                let row = VideoDetailRow::new(&detail, detail.video.clone().unwrap_or_default());
+                if !is_list {
+                    print_detail(&detail, &row, rows.is_empty(), app).await?;
+                }
+                rows.push(row);
+            }
+            Err(failure) => failures.push(failure),
+        }
+    }
+
+    if is_list {
+        output::list(&app.style, &VIDEO, &rows, None)?;
+    }
+    exit_for_batch(failures, rows.len(), app)
+}
+
+async fn fetch_detail(typed: &str, app: &App) -> Result<v1::VideoDetail, Failure> {
+    let video = app.resolve_video(typed).await?;
     let request = v1::GetVideoRequest {
         video,
         consistency: app.consistency(),
@@ -72,15 +104,50 @@ pub(crate) async fn run(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
         with_audience: true,
         with_view_history: false,
     };
-    let mut detail = app.query(request, rpc!(meta.get_video)).await?;
+    let detail = app.query(request, rpc!(meta.get_video)).await?;
     app.print_staleness(detail.age_ms);
+    Ok(detail)
+}
 
-    let video = detail.video.take().unwrap_or_default();
-    output::item(&app.style, &VIDEO, &VideoDetailRow::new(&detail, video.clone()), render_text)?;
-    if detail.audience.is_some() && app.style.is_plain() {
-        super::open_copies::print_for_private(&video, app).await;
+async fn print_detail(
+    detail: &v1::VideoDetail,
+    row: &VideoDetailRow,
+    is_first: bool,
+    app: &App,
+) -> anyhow::Result<()> {
+    if !is_first {
+        output::write("\n")?;
     }
-    Ok(Exit::Ok)
+    output::item(&app.style, &VIDEO, row, render_text)?;
+
+    if let (Some(video), Some(_)) = (&detail.video, &detail.audience)
+        && app.style.is_plain()
+    {
+        super::open_copies::print_for_private(video, app).await;
+    }
+    Ok(())
+}
+
+/// A line for each of the first kept files.
+fn file_lines(files: &Value, style: &Style) -> Vec<String> {
+    const SHOWN_MAX: usize = 20;
+
+    let files = files.as_array().map_or(&[][..], Vec::as_slice);
+    let shown =
+        if style.format == OutputFormat::Wide { files.len() } else { files.len().min(SHOWN_MAX) };
+    let line = |file: &Value| {
+        format!(
+            "  kept        {}  {}",
+            text(file, "path"),
+            human::bytes(style, number(file, "bytes"))
+        )
+    };
+
+    let mut lines = Vec::from_iter(files[..shown].iter().map(line));
+    if shown < files.len() {
+        lines.push(format!("{:14}and {} more; `-o wide` lists all", "", files.len() - shown));
+    }
+    lines
 }
 
 /// Who sees the video, and why. Accounts that have the same reason share a line.
@@ -214,6 +281,8 @@ fn render_text(video: &Value, style: &Style) -> String {
     if style.format == OutputFormat::Wide {
         lines.extend(abridged(&video["hidden_tracks"], style, |track| track_line(track, style)));
     }
+
+    lines.extend(file_lines(&video["files"], style));
 
     for chapter in video["chapters"].as_array().into_iter().flatten() {
         let start = format_hms(Duration::from_millis(number(chapter, "start_ms")));

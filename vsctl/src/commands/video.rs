@@ -4,7 +4,11 @@
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
-use vs_core::{error::Exit, text::sanitize};
+use vs_core::{
+    error::Exit,
+    text::{counted, sanitize},
+};
+use vs_library::kept::path::KeptPath;
 use vs_wire::v1;
 use vsctl_base::text::short_id;
 use vsctl_terminal::{app::App, output::human};
@@ -169,7 +173,7 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
             0 => String::new(),
             at_ms => format!(" and will be purged {}", human::when(&app.style, at_ms)),
         };
-        let may_purge = video.reclaim.and_then(|reclaim| reclaim.may_purge);
+        let may_purge = video.reclaim.as_ref().and_then(|reclaim| reclaim.may_purge);
         let sooner = if may_purge.unwrap_or(video.owner.is_empty()) {
             format!("; to purge now: vsctl purge {id}")
         } else {
@@ -178,11 +182,12 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
         let space = reclaim_line(&video, app, |size, _| {
             format!("{size} of disk space will be freed then{sooner}")
         });
+        let files = files_line(&video);
         let flag = if related.are_meant { " --with-related" } else { "" };
         app.report_change(
-            &format!("move {title} ({id}) to the trash"),
+            &format!("move {title} ({id}) to the trash{files}"),
             &format!(
-                "{title} is in the trash{expiry}{space}\n  undo: vsctl video restore {id}{flag}"
+                "{title} is in the trash{expiry}{files}{space}\n  undo: vsctl video restore {id}{flag}"
             ),
         );
         related.report(app);
@@ -226,12 +231,15 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
             (true, true) => "it stays in a backup until that is pruned".to_owned(),
             (true, false) => format!("it stays in {} until pruned", planned.backups_in_words()),
         };
+        let files = files_line(&planned);
         if app.dry_run {
-            app.ui.plan(&format!("plan: permanently purge {named}\n  {backups}"));
+            app.ui.plan(&format!("plan: permanently purge {named}{files}\n  {backups}"));
             return Ok(planned);
         }
 
-        app.ui.confirm(&format!("{backups}; permanently purge {named}?")).await?;
+        let with_files =
+            files_text(&planned).map(|files| format!(" with {files}")).unwrap_or_default();
+        app.ui.confirm(&format!("{backups}; permanently purge {named}{with_files}?")).await?;
         // The video is purged by its id, because another one may have the name by now.
         let request = v1::VideoRef { video: planned.id, dry_run: false, with_related: false };
         let purged = app.mutate(request, call).await?;
@@ -239,10 +247,23 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
         let space = reclaim_line(&purged, app, |size, delay| {
             format!("{size} of disk space will be freed {delay}")
         });
-        app.ui.message(&format!("✓ purged {named}{space}\n  {backups}"));
+        app.ui.message(&format!("✓ purged {named}{files}{space}\n  {backups}"));
         Ok(purged)
     })
     .await
+}
+
+/// Names the kept files that go with a video, as in `2 kept files (C0001M01.XML, C0001T01.JPG)`.
+fn files_text(video: &v1::Video) -> Option<String> {
+    let reclaim = video.reclaim.as_ref().filter(|reclaim| reclaim.file_count > 0)?;
+    let names = Vec::from_iter(reclaim.files.iter().map(|name| KeptPath::new(name).to_string()));
+    let more = if reclaim.file_count > names.len() as u64 { ", …" } else { "" };
+
+    Some(format!("{} ({}{more})", counted(reclaim.file_count, "kept file"), names.join(", ")))
+}
+
+fn files_line(video: &v1::Video) -> String {
+    files_text(video).map(|files| format!("\n  with {files}")).unwrap_or_default()
 }
 
 /// A further line on the space that purging a video frees. `word` makes the text from the size and

@@ -36,7 +36,7 @@ pub(super) const SYNONYMS: &[(&str, &str)] = &[
     ("untag|label", "vsctl tag --help"),
     ("del|erase", "vsctl rm ID"),
     ("health|ping|count|system", "vsctl status"),
-    ("check|verify|fsck", "vsctl scrub start"),
+    ("check|fsck", "vsctl scrub start"),
     ("ps|tasks", "vsctl job ls"),
     ("uploads", "vsctl session ls"),
     ("history|recent", "vsctl ls --list continue"),

@@ -137,7 +137,7 @@ pub(super) fn video_arguments(command: &mut Commands) -> Option<VideoArguments<'
     use Names::{Many, One};
 
     Some(match command {
-        Commands::Show(args) => reads(One(&mut args.id)),
+        Commands::Show(args) => reads(Many(&mut args.ids)),
         Commands::Where(args) => reads(One(&mut args.video)),
         Commands::Open(args) => reads(One(args.id.as_mut()?)),
         Commands::Download(args) => reads(of_download(args)),
@@ -191,7 +191,7 @@ fn of_video(command: &mut VideoCommand) -> Option<VideoArguments<'_>> {
     use Names::{Many, One};
 
     Some(match command {
-        VideoCommand::Show(args) => reads(One(&mut args.id)),
+        VideoCommand::Show(args) => reads(Many(&mut args.ids)),
         VideoCommand::Stats(args) => reads(One(&mut args.id)),
         VideoCommand::Edit(args) => changes(One(&mut args.id)),
         VideoCommand::Date(args) => changes(Many(&mut args.ids)),

@@ -103,6 +103,7 @@ pub(super) const WORK: &[Work] = &[
         setup: "vsctl backup create saved; shred --exact -n 1 $(find saved -size $(stat -c %s videos/C.mp4)c | tail -1)",
         ..verdict(&["backup verify"], "saved", 8)
     },
+    Work { setup: "lose_chunks", ..verdict(&["verify"], "--copies 1 videos", 8) },
     Work { setup: "lose_chunks", ..verdict(&["chunk verify"], "A B C", 8) },
     Work { setup: "lose_chunks; ! vsctl chunk verify --all", ..verdict(&["doctor"], "", 1) },
     // changes

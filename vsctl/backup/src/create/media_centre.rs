@@ -23,7 +23,7 @@ pub(crate) async fn write_beside(
 ) -> Result<(), Failure> {
     let main = record.files.first().filter(|file| file.is_named_by_title() && !file.is_sidecar);
     let Some(main) = main else { return Ok(()) };
-    if backup.medium.is_bucket() {
+    if backup.medium.is_bucket() || record.pack().is_some() {
         return Ok(());
     }
     let video_file = backup.root.join(&main.path);

@@ -252,6 +252,8 @@ impl<'a> Update<'a> {
 
     /// Reports the videos that are gone, and tells the library of the run. Returns why videos were not healed.
     pub async fn finish(self, report: &mut Report<'_>) -> Vec<Failure> {
+        report.note_packs(self.copier.backup.records.values().chain(&self.gone));
+
         // A video that an earlier run has marked is reported again only when it is deleted.
         let status = if self.has_pruned { Status::Pruned } else { Status::Removed };
         for record in self.gone.iter().filter(|record| self.has_pruned || !record.is_removed) {

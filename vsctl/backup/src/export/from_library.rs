@@ -32,6 +32,7 @@ use vs_library::{
     field::Field,
     file_names::paths_beside,
     folder::FOLDER_TAG,
+    kept::path::KeptPath,
     marks::Mark,
     naming::{VideoFacts, VideoKind, year_in},
 };
@@ -44,6 +45,7 @@ use vsctl_transfer::download::{
     fetch::TrackSource,
     file::{self, Verification, WriteMode},
     recording::joined_track,
+    tree::list_files,
 };
 
 use super::{
@@ -147,6 +149,20 @@ async fn shown_videos(context: &Context) -> Result<Inventory, Failure> {
         };
         inventory.videos.insert(id, listed);
     }
+
+    // The packs are in no list of videos.
+    for file in list_files("", context).await?.files.into_iter().filter(|file| file.is_in_pack) {
+        let Ok(id) = file.holder.parse() else { continue };
+        let listed = ListedVideo {
+            state: VideoState::Unsaved,
+            title: format!("the pack of {}", KeptPath::new(&file.path)),
+            fingerprint: 0,
+            edited: 0,
+            listed_index: inventory.videos.len() as u64,
+            created_at_ms: 0,
+        };
+        inventory.videos.entry(id).or_insert(listed);
+    }
     Ok(inventory)
 }
 
@@ -196,6 +212,10 @@ impl Exporter<'_> {
                     return Err(failure.because("run the same command to resume"));
                 }
                 outcome => report.add(*id, &video.title, outcome),
+            }
+
+            if self.cached.get(id).is_some_and(|cached| cached.added.is_pack) {
+                report.packs.insert(*id);
             }
         }
         Ok(())

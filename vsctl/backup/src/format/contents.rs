@@ -36,6 +36,7 @@ use vs_export::{
     written_files::{Content, file_error},
 };
 use vs_library::artwork::Artwork;
+use vs_library::kept::Pack;
 use vs_wire::v1;
 use vsctl_base::context::Context;
 
@@ -261,6 +262,16 @@ impl From<v1::DayViews> for SavedDay {
 }
 
 impl Record {
+    /// Returns whom its files belong to, if it is a [pack](vs_library::kept) and no video.
+    pub fn pack(&self) -> Option<&Pack> {
+        self.own.facts.known.kept.as_ref()?.pack.as_ref()
+    }
+
+    /// Whether it is a pack that comes and goes with its videos, and is hidden by whatever hides them.
+    pub(crate) fn follows_videos(&self) -> bool {
+        self.pack().is_some_and(|pack| !pack.videos.is_empty())
+    }
+
     /// Whether it says the same of its video as an earlier one. A revision rises without a change
     /// too, as when a title is changed and changed back. The days are saved with the next view.
     pub(crate) fn is_same_as(&self, earlier: &Self) -> bool {

@@ -29,6 +29,10 @@ impl Restorer<'_> {
         record: &Record,
         video: &v1::Video,
     ) -> Result<bool, Failure> {
+        // Nothing edits a pack.
+        if record.pack().is_some() {
+            return Ok(false);
+        }
         if self.present == PresentVideos::Reset {
             self.warn_of_other_owner(record, video);
             return self.reset(record, video).reset_all().await;
@@ -237,7 +241,8 @@ impl Restorer<'_> {
     /// A video that was edited, or whose owner was removed, does not get its owner from a restore.
     pub(crate) fn warn_if_unowned(&self, record: &Record, video: &v1::Video) {
         let has_account = self.accounts.as_ref().is_some_and(|all| all.contains(&record.owner));
-        if video.owner.is_empty() && has_account && !self.context.dry_run {
+        if video.owner.is_empty() && has_account && record.pack().is_none() && !self.context.dry_run
+        {
             let Record { id, title, owner, .. } = record;
             self.context.ui.message(&sanitize(&format!(
                 "! {title} has no owner; to assign it to {owner}: `vsctl video owner {} {owner}`",

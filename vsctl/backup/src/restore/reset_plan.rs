@@ -111,6 +111,7 @@ fn other_facts(record: &Record, video: &v1::Video) -> (Option<VideoFacts>, Vec<F
         source_folder: None,
         replaced_ms: None,
         peak_viewers: None,
+        kept: None,
         ..record.own.facts.known.clone()
     };
 

@@ -5,6 +5,7 @@ use std::sync::OnceLock;
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
+    id::VideoId,
     manifest::ORIGINAL_TRACK,
     text::sanitize,
 };
@@ -142,6 +143,11 @@ impl<'a> Restorer<'a> {
             notices = self.context.query(request, rpc!(backup.close_video)).await?.notices;
         }
 
+        // Nobody ever watches a pack.
+        if record.pack().is_some() {
+            return Ok(());
+        }
+
         let is_in_doubt = self.verdicts.of(record.id).verdict() == v1::VideoVerdict::AddClosed;
         let why = if is_in_doubt { "may have been removed" } else { "had been removed" };
         let effect = if self.has_accounts {
@@ -160,7 +166,11 @@ impl<'a> Restorer<'a> {
     fn check_can_hide(&self, record: &Record) -> Result<(), Failure> {
         // The mark of a library that had no accounts either has never hidden anything.
         let had_no_accounts = self.backup.access_outcome() == Some(AccessOutcome::NotNeeded);
-        if self.has_accounts || had_no_accounts || record.viewers.is_none() {
+        if self.has_accounts
+            || had_no_accounts
+            || record.viewers.is_none()
+            || record.follows_videos()
+        {
             return Ok(());
         }
         Err(Failure::new(ErrorCode::Conflict, "it is private, and this library has no accounts")
@@ -172,7 +182,7 @@ impl<'a> Restorer<'a> {
         let was_removed = record.is_removed || newest.is_removed;
         let comeback =
             Comeback::of(self.verdicts.of(record.id).verdict(), was_removed, self.wants_removed);
-        if comeback == Comeback::Refused {
+        if comeback == Comeback::Refused || self.is_orphaned_pack(record).await? {
             return Ok(Outcome::without_bytes(Status::Skipped));
         }
         self.check_can_hide(record)?;
@@ -202,6 +212,19 @@ impl<'a> Restorer<'a> {
             self.upload_missing(&record).await?;
         }
         Ok(Outcome { status: Status::Restored, bytes })
+    }
+
+    /// Whether the library lists none of the videos that a pack belongs to. A dry run has restored none of them.
+    async fn is_orphaned_pack(&self, record: &Record) -> Result<bool, Failure> {
+        for id in record.pack().into_iter().flat_map(|pack| &pack.videos) {
+            let video = self.find_by_id(*id).await?.and_then(|detail| detail.video);
+            if self.context.dry_run
+                || video.is_some_and(|video| video.status() != v1::VideoStatus::Trashed)
+            {
+                return Ok(false);
+            }
+        }
+        Ok(record.follows_videos())
     }
 
     /// Replaces the content of a damaged video. It keeps all that the library still has of it.
@@ -251,7 +274,11 @@ impl<'a> Restorer<'a> {
 
     /// The video of a record, if the library has it.
     async fn find(&self, record: &Record) -> Result<Option<v1::VideoDetail>, Failure> {
-        let request = v1::GetVideoRequest { video: record.id.to_string(), ..Default::default() };
+        self.find_by_id(record.id).await
+    }
+
+    async fn find_by_id(&self, id: VideoId) -> Result<Option<v1::VideoDetail>, Failure> {
+        let request = v1::GetVideoRequest { video: id.to_string(), ..Default::default() };
         match self.context.query(request, rpc!(meta.get_video)).await {
             Err(failure) if failure.code == ErrorCode::NotFound => Ok(None),
             found => found.map(Some),

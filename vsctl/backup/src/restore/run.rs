@@ -35,6 +35,7 @@ pub async fn restore(
     let selected = selection.of(backup)?;
     let records = selected.records(context)?;
 
+    report.note_packs(&records);
     let current_settings = fetch_settings(context).await?;
     let cluster = find_cluster(context).await?;
     let library = BackupRegistration::fetch(&backup.medium.place, context).await?;
@@ -66,7 +67,9 @@ pub async fn restore(
 
     let mut removed = Vec::new();
     if selection.is_whole_backup() {
-        removed.extend(backup.records.values().filter(|record| record.is_removed));
+        removed.extend(
+            backup.records.values().filter(|record| record.is_removed && !record.follows_videos()),
+        );
     }
     let judged = records.iter().chain(removed.iter().copied());
     let mut verdicts = Verdicts::fetch(backup, &tables, &table_restore, judged, context).await?;
@@ -138,7 +141,11 @@ pub async fn restore(
 
 fn warn_of_skipped(report: &Report<'_>, context: &Context) {
     let is_skipped = |status| matches!(status, Status::Skipped | Status::Trashed);
-    let count = report.videos.iter().filter(|video| is_skipped(video.status)).count();
+    let count = report
+        .videos
+        .iter()
+        .filter(|video| is_skipped(video.status) && !report.packs.contains(&video.id))
+        .count();
     if count > 0 {
         context.ui.message(&format!(
             "! skipped {} that this library has removed; to restore one as private, name it, or add `--removed`",

@@ -40,7 +40,7 @@ row! {
     /// `records` are those of the videos that the library had then.
     struct RunRow(run: Run, records: &[&Record]) {
         at: Option<Timestamp> = timestamp(run.date_ms()),
-        videos: usize = records.len(),
+        videos: usize = records.iter().filter(|record| record.pack().is_none()).count(),
         bytes: u64 = records.iter().flat_map(|record| &record.files).map(|file| file.bytes).sum(),
         complete: bool = run.is_complete,
         /// When a recovered library claimed the backup after this run.
@@ -72,6 +72,8 @@ row! {
         created_at: Option<Timestamp> = timestamp(record.created_at_ms),
         /// Whether it had left the library by the last run.
         removed: bool = record.is_removed,
+        /// Whether it is a pack of kept files, and no video.
+        pack: bool = record.pack().is_some(),
     }
 }
 

@@ -112,7 +112,10 @@ fn summary(report: &Report<'_>, verb: &str, is_rest_ok: bool, app: &App) -> Stri
     let counts: String =
         counts.iter().map(|(status, count)| format!(", {count} {status}")).collect();
 
-    let videos = counted(report.videos.len(), "video");
+    let packs = report.videos.iter().filter(|row| report.packs.contains(&row.id)).count();
+    let mut videos = counted(report.videos.len() - packs, "video");
+    videos.extend((packs > 0).then(|| format!(" and {} of files", counted(packs, "pack"))));
+
     let bytes = human::bytes(&app.style, report.videos.iter().map(|row| row.bytes).sum());
     format!("{mark} {videos}{counts}; {bytes} {verb}\n")
 }

@@ -1,5 +1,7 @@
 //! `vsctl download`: one video to a file, or several into a folder.
 
+mod as_uploaded;
+
 use std::{
     collections::{HashMap, HashSet},
     io::{self, IsTerminal},
@@ -53,6 +55,7 @@ const AFTER_HELP: &str = "\
 Examples:
   vsctl download 8f3c2a1e film.mp4
   vsctl download --all --to /media/usb/films
+  vsctl download --folder Trip --to card --as-uploaded
   vsctl download @last - --track v0 | ffprobe -i -
 
 In the --to folder, files are named by title, and numbered if names collide.
@@ -65,7 +68,7 @@ overwritten there. Rerun the command to resume.";
 pub(crate) struct DownloadArgs {
     /// Ids, unique prefixes, exact titles or @last. A second argument that is not a video is the
     /// output file, or - for stdout
-    #[arg(value_name = "ID", required_unless_present = "all")]
+    #[arg(value_name = "ID", required_unless_present_any = ["all", "as_uploaded"])]
     #[arg(add = ArgValueCompleter::new(completion::videos_or_paths))]
     pub(crate) words: Vec<PathBuf>,
     /// Output folder or, for one video, a file name with an extension
@@ -74,6 +77,13 @@ pub(crate) struct DownloadArgs {
     /// Every video that is not in the trash
     #[arg(long, requires = "to", conflicts_with = "words")]
     all: bool,
+    /// Every video and kept file, under its uploaded path
+    #[arg(long, requires = "to")]
+    #[arg(conflicts_with_all = ["words", "all", "folder_tag", "track", "force", "salvage"])]
+    as_uploaded: bool,
+    /// With --as-uploaded: only this folder of the library
+    #[arg(long, value_name = "PATH", requires = "as_uploaded", add = ArgValueCompleter::new(completion::folders))]
+    folder: Option<String>,
     /// Name subfolders by this tag; `upload -r` sets `folder`
     #[arg(long, value_name = "K", default_value = FOLDER_TAG, requires = "to")]
     folder_tag: String,
@@ -116,6 +126,11 @@ static FILES: Schema = Schema { id: "video_id", keys: keys::<FileRow>, columns: 
 
 /// Runs `vsctl download`.
 pub(crate) async fn run(args: DownloadArgs, app: &App) -> anyhow::Result<Exit> {
+    if let (true, Some(root)) = (args.as_uploaded, &args.to) {
+        let folder = args.folder.as_deref().unwrap_or_default();
+        return Box::pin(as_uploaded::run(folder, root, args.verification(), app)).await;
+    }
+
     FILES.check(&app.style)?;
 
     let mut ids: Vec<_> =

@@ -1,7 +1,7 @@
 //! Uploads several files with the same options.
 
 use std::{
-    collections::{BTreeSet, HashSet},
+    collections::{BTreeSet, HashMap, HashSet},
     fs::{self, File},
     io::Write,
     iter,
@@ -17,26 +17,24 @@ use vs_client::cli::{OutputFormat, config_file, print_failure};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::{counted, sanitize},
-    unit::human_bytes,
 };
 use vs_wire::v1;
 use vsctl_backup::export::read_back::Export;
-use vsctl_base::text::short_id;
-use vsctl_terminal::{
-    app::{App, exit_for_batch},
-    output,
-    ui::command_line_without,
-};
+use vsctl_base::{text::short_id, ui::ProgressReporter};
+use vsctl_terminal::{app::App, output, ui::command_line_without};
 use vsctl_transfer::{
     scan::{
         files::{Input, InputResult},
+        inventory::KeepPlan,
         skipped::SkippedFiles,
     },
     upload::{
         albums::UploadedFolders,
         batch_slot::{BatchSlot, FILES_IN_FLIGHT},
+        exported_packs::ExportedPacks,
+        keep::{KeepReport, Keeper, Recipient},
         one_file::upload_file,
-        options::{Redundancy, VideoOptions},
+        options::Redundancy,
         resume::{delete_finished, records_of_other_clusters},
         source::FileSource,
         transfer::{DUPLICATE, TransferOptions, UploadOutcome},
@@ -44,8 +42,9 @@ use vsctl_transfer::{
 };
 
 use super::{
+    kept,
     outcome::{UPLOAD_OUTCOMES, UploadOutcomeRow, summary},
-    trashed::{self, OnTrashed},
+    trashed::{self, OnTrashed, TrashedVideos},
 };
 use crate::commands::access::seen_by;
 
@@ -65,56 +64,15 @@ fn file_bytes(input: &InputResult) -> Option<u64> {
     path.metadata().ok().filter(fs::Metadata::is_file).map(|file| file.len())
 }
 
-/// Prints what `--dry-run` would upload.
-pub(crate) fn print_upload_plan(
-    inputs: Vec<InputResult>,
-    options: &VideoOptions,
-    app: &App,
-) -> anyhow::Result<Exit> {
-    let mut failures = Vec::new();
-    let mut planned = 0;
-    for input in inputs {
-        let described = match input {
-            Ok(input) => describe_input(&input, options),
-            Err((_, failure)) => Err(failure),
-        };
-        match described {
-            Ok(text) => {
-                app.ui.plan(&format!(
-                    "plan: upload {}, redundancy {}",
-                    sanitize(&text),
-                    options.redundancy
-                ));
-                planned += 1;
-            }
-            Err(failure) => failures.push(failure),
-        }
-    }
-
-    exit_for_batch(failures, planned, app)
-}
-
-/// An input in the words of the plan: its size, its title and the files that go with it.
-fn describe_input(input: &Input, options: &VideoOptions) -> Result<String, Failure> {
-    let Input::File(path, sidecars) = input else {
-        return Ok(format!("standard input as {}", options.title_of("stdin")));
-    };
-
-    let size = human_bytes(FileSource::open(path)?.version.size);
-    let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let title = options.for_file(path, &[]).0.naming(&name).title;
-    let with: String =
-        sidecars.iter().map(|sidecar| format!(", with {}", sidecar.path.display())).collect();
-    Ok(format!("{} ({size}) as {title}{with}", input.name()))
-}
-
 /// How one command uploads its files.
 pub(crate) struct Batch {
     pub(crate) transfer: TransferOptions,
     pub(crate) jobs: usize,
     pub(crate) continue_on_error: bool,
     pub(crate) id_file: Option<Mutex<File>>,
-    /// The files in the folders that are no videos.
+    pub(crate) kept: KeepPlan,
+    pub(crate) exported_packs: ExportedPacks,
+    /// The files in the folders that are neither videos nor kept.
     pub(crate) skipped: SkippedFiles,
     pub(crate) on_trashed: Option<OnTrashed>,
     /// The exports among its folders.
@@ -139,6 +97,11 @@ struct BatchResult {
     folders: UploadedFolders,
     /// The videos that were left in the trash.
     trashed: BTreeSet<String>,
+    /// Where the files of each input go.
+    recipients: HashMap<PathBuf, Recipient>,
+    /// The same for the videos that were left in the trash.
+    trashed_recipients: HashMap<PathBuf, Recipient>,
+    kept: KeepReport,
 }
 
 impl Batch {
@@ -203,6 +166,27 @@ impl Batch {
         drop(outcomes);
         drop(reporter);
 
+        Box::pin(self.finish(result, total, app)).await
+    }
+
+    /// Adds what belongs to the videos, and tells how the whole command has ended.
+    async fn finish(
+        &self,
+        mut result: BatchResult,
+        total: usize,
+        app: &App,
+    ) -> anyhow::Result<Exit> {
+        let settled = trashed::settle(&result.trashed, self.on_trashed, app).await;
+        if settled == Ok(TrashedVideos::Restored) {
+            result.recipients.extend(result.trashed_recipients.drain());
+        }
+
+        // After a failure of the library, each pack would wait for the same failure.
+        if !result.is_worth_resuming || result.done > 0 {
+            let reporter = app.ui.progress_reporter();
+            result.kept = self.keep_files(&result.recipients, &reporter, app).await;
+        }
+
         // While a file may still be resumed, the records tell the next run which ones are done.
         if result.rows.len() == total && !result.is_worth_resuming {
             delete_finished(&result.records);
@@ -211,8 +195,12 @@ impl Batch {
         if is_written_at_the_end(app) {
             output::list(&app.style, &UPLOAD_OUTCOMES, &result.rows, None)?;
         }
-        if total > 1 || !self.skipped.is_empty() {
+        kept::print_problems(&result.kept, app);
+        if total != 1 || !self.skipped.is_empty() || Self::other_files_text(&result).is_some() {
             app.ui.message(&self.summary(&result, total));
+        }
+        if self.exports.is_empty() {
+            self.skipped.names().iter().for_each(|line| app.ui.message(line));
         }
         if result.guessed_dates > 0 && result.done > 0 {
             app.ui.message(&format!(
@@ -220,15 +208,50 @@ impl Batch {
                 counted(result.guessed_dates, "date")
             ));
         }
-        trashed::settle(&result.trashed, self.on_trashed, app).await?;
+        settled?;
         let albums = result.keep_albums(app).await.and(self.restore_playlists(&result, app).await);
         let ids: Vec<_> = result.rows.iter().filter_map(|row| row.video_id.clone()).collect();
         seen_by::print_for_videos(&ids, app).await;
 
+        if self.has_folder() && self.exports.is_empty() && result.failed == 0 {
+            kept::print_verify_hint(&self.transfer.roots, app);
+        }
+
+        let kept = kept::check_complete(&result.kept);
         let exit = self.exit_code(result, total)?;
+        if exit != Exit::Ok {
+            return Ok(exit);
+        }
+
         albums?;
+        kept?;
+        self.skipped.check_no_video()?;
         self.exports.iter().try_for_each(Export::check_complete)?;
         Ok(exit)
+    }
+
+    async fn keep_files(
+        &self,
+        recipients: &HashMap<PathBuf, Recipient>,
+        reporter: &ProgressReporter,
+        app: &App,
+    ) -> KeepReport {
+        let transfer = &self.transfer;
+        let mut report =
+            Keeper { recipients, transfer, reporter, context: app }.keep(&self.kept).await;
+
+        self.exported_packs.upload(recipients, transfer, reporter, app, &mut report).await;
+        report
+    }
+
+    fn has_folder(&self) -> bool {
+        self.transfer.roots.iter().any(|root| root.is_dir())
+    }
+
+    /// Counts the kept files that are not counted as subtitles or posters.
+    fn other_files_text(result: &BatchResult) -> Option<String> {
+        let sidecars: HashSet<_> = result.rows.iter().flat_map(|row| &row.sidecars).collect();
+        kept::count_text(&result.kept, |path| !sidecars.contains(&path.display().to_string()))
     }
 
     /// A slot for each file. With several jobs, no file waits for another.
@@ -314,6 +337,7 @@ impl Batch {
         if !sidecars.is_empty() {
             text += &format!(", {} kept as subtitles or posters", sidecars.len());
         }
+        text.extend(Self::other_files_text(result).map(|kept| format!(", {kept}")));
         text.extend(self.skipped.summary(&sidecars).map(|skipped| format!(", {skipped}")));
         text + &result.notes
     }
@@ -377,6 +401,7 @@ impl Batch {
                 if let Some(id) = row.video_id
                     && row.status == Some("ready")
                     && !row.trashed
+                    && !self.has_folder()
                 {
                     app.ui.message(&format!("  play: vsplay {}", short_id(&id)));
                 }
@@ -431,6 +456,11 @@ impl BatchResult {
 
         if row.trashed {
             self.trashed.extend(row.video_id.clone());
+        }
+        if let Some(recipient) = Recipient::of(&outcome) {
+            let recipients =
+                if row.trashed { &mut self.trashed_recipients } else { &mut self.recipients };
+            recipients.insert(outcome.input.clone(), recipient);
         }
         self.rows.push(row);
         self.records.extend(outcome.record);

@@ -25,12 +25,12 @@ use vsctl_transfer::{
     },
 };
 
+use super::dry_run::LIBRARY_TIMEOUT;
+
 /// The number of files that are probed. The forecast extrapolates from them to the rest.
 const SAMPLE_FILES: usize = 100;
 const PROBES_AT_ONCE: usize = 4;
 const PROBE_TIMEOUT: Duration = Duration::from_secs(20);
-/// A dry run works without a library too.
-const LIBRARY_TIMEOUT: Duration = Duration::from_secs(3);
 /// What a small server stores in a second.
 const USUAL_BYTES_PER_S: u64 = 40 << 20;
 const DEFAULT_COPIES: u64 = 3;
@@ -309,9 +309,9 @@ fn lines(
     lines
 }
 
-/// Probes a media file. For a DVD, probes the first part of the main title.
+/// Probes a media file. For a DVD, probes the first part of the title.
 async fn probe(path: PathBuf) -> Option<Probe> {
-    let first_part = Dvd::open(&path).ok()?.and_then(|dvd| dvd.main_title.into_iter().next());
+    let first_part = Dvd::open(&path).ok()?.and_then(|dvd| dvd.title.into_iter().next());
     let mut url = OsString::from(match first_part.as_ref().and_then(|part| part.range.as_ref()) {
         Some(range) => format!("subfile,,start,{},end,{},,:file:", range.start, range.end),
         None => "file:".to_owned(),

@@ -1,8 +1,10 @@
 //! `vsctl upload`: sends files to the cluster, and resumes interrupted uploads.
 
 pub(crate) mod batch;
+mod dry_run;
 pub(crate) mod flags;
 mod forecast;
+mod kept;
 pub(crate) mod outcome;
 pub(crate) mod session;
 mod trashed;
@@ -23,18 +25,24 @@ use vsctl_backup::export::read_back::Export;
 use vsctl_base::calls::find_cluster;
 use vsctl_terminal::app::App;
 use vsctl_transfer::{
-    scan::files::{FilePattern, FolderOptions, FoundFiles, Input, InputResult, collect_inputs},
+    scan::{
+        discs::extra::DiscExtra,
+        files::{FoundFiles, Input, InputResult, collect_inputs},
+        selection::{FilePattern, FolderOptions},
+    },
     upload::{
         beside,
+        exported_packs::ExportedPacks,
         limits::BandwidthLimit,
-        options::{OnDuplicate, Redundancy, VideoOptions},
+        options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
         spelling::existing_spelling,
         transfer::TransferOptions,
     },
 };
 
 use crate::completion;
-use batch::{Batch, is_written_at_the_end, print_upload_plan, validate_input};
+use batch::{Batch, is_written_at_the_end, validate_input};
+use dry_run::PLANNED_UPLOADS;
 use flags::TransferArgs;
 use outcome::UPLOAD_OUTCOMES;
 use trashed::OnTrashed;
@@ -90,6 +98,9 @@ pub(crate) struct UploadArgs {
     /// Upload the videos in folders
     #[arg(short, long)]
     recursive: bool,
+    /// Keep all other files too, even hidden ones
+    #[arg(long, requires = "recursive")]
+    all_files: bool,
     /// Watch the folders and upload new files
     #[arg(long, requires = "recursive")]
     #[arg(conflicts_with_all = ["title", "files_from", "jobs", "on_duplicate", "wait"])]
@@ -129,8 +140,7 @@ pub(crate) struct UploadArgs {
 
 /// Runs `vsctl upload`.
 pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
-    UPLOAD_OUTCOMES.check(&app.style)?;
-
+    if app.dry_run { &PLANNED_UPLOADS } else { &UPLOAD_OUTCOMES }.check(&app.style)?;
     args.check(app)?;
 
     let on_trashed = args.on_trashed.or((!args.watch && app.ui.asks()).then_some(OnTrashed::Ask));
@@ -140,8 +150,7 @@ pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit>
     if args.recursive && !args.watch {
         args.paths = args.paths.iter().map(|path| Export::path_through_root(path)).collect();
     }
-    let folders =
-        FolderOptions { recursive: args.recursive, include: args.include, exclude: args.exclude };
+    let folders = args.folder_options();
     let found = if args.watch && !app.dry_run {
         FoundFiles::default()
     } else {
@@ -151,10 +160,11 @@ pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit>
     for warning in unfinished.chain(found.warnings.iter().cloned()) {
         app.ui.message(&format!("! {warning}"));
     }
-    let FoundFiles { mut inputs, skipped, .. } = found;
+    let FoundFiles { mut inputs, kept, skipped, .. } = found;
     let exports = arrange_exports(&args.paths, &folders, args.watch, &mut inputs, app)?;
+    let exported_packs = ExportedPacks::take_from(&mut inputs);
     let inputs: Vec<InputResult> = inputs.into_iter().map(validate_input).collect();
-    check_title_is_for_one_file(&options, inputs.len())?;
+    check_title_is_for_one_file(&options, &inputs)?;
 
     if let Redundancy::Erasure(scheme) = options.redundancy
         && let Some(warning) = scheme.single_parity_warning()
@@ -162,21 +172,26 @@ pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit>
         app.ui.message(&format!("! {warning}"));
     }
 
+    let has_packs = !kept.groups.is_empty();
     if app.dry_run {
-        let files: Vec<_> = inputs.iter().flatten().cloned().collect();
-        let exit = print_upload_plan(inputs, &options, app);
+        let transfer = args.transfer_options(options, &inputs, has_packs, String::new());
+        let plan = Box::pin(dry_run::Plan::make(inputs, &kept, &transfer, app)).await;
+        let new_files = plan.new_inputs();
+        let exit = plan.print(&transfer.options, app);
+
+        kept::print_skipped(&skipped, app);
         for incomplete in exports.iter().filter_map(|export| export.check_complete().err()) {
             app.ui.message(&vs_core::text::sanitize(&format!("! {incomplete}")));
         }
         if args.recursive {
-            forecast::print(&files, &options, args.transfer.bwlimit, app).await;
+            forecast::print(&new_files, &transfer.options, args.transfer.bwlimit, app).await;
         }
         return exit;
     }
 
-    let id_file = args.id_file.map(open_id_file).transpose()?;
+    let id_file = args.id_file.take().map(open_id_file).transpose()?;
     // If no input is valid, the errors are reported without asking a cluster.
-    let cluster = if args.watch || inputs.iter().any(Result::is_ok) {
+    let cluster = if args.watch || has_packs || inputs.iter().any(Result::is_ok) {
         find_cluster(app).await?
     } else {
         String::new()
@@ -197,27 +212,13 @@ pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit>
         );
     }
 
-    // A file has only one resume record, so resuming is off if one file is to become several
-    // videos.
-    let mut names = HashSet::new();
-    let repeats = options.on_duplicate == OnDuplicate::New
-        && !inputs.iter().flatten().all(|input| names.insert(input.name()));
-    let transfer = TransferOptions {
-        verifies_duplicates: args.verify,
-        options,
-        wait: args.transfer.wait,
-        limiter: BandwidthLimit::new(args.transfer.bwlimit),
-        resumable: !args.no_resume && !repeats,
-        cluster,
-        roots: args.paths,
-        session: None,
-        encoding: args.transfer.encoding,
-    };
     let batch = Batch {
-        transfer,
+        transfer: args.transfer_options(options, &inputs, has_packs, cluster),
         jobs: args.jobs.into(),
         continue_on_error: args.continue_on_error,
         id_file,
+        kept,
+        exported_packs,
         skipped,
         on_trashed,
         exports,
@@ -229,8 +230,18 @@ pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit>
     }
 }
 
-fn check_title_is_for_one_file(options: &VideoOptions, files: usize) -> Result<(), Failure> {
-    if options.title.is_none() || files <= 1 {
+/// The extras of a disc are named after its longest recording.
+fn check_title_is_for_one_file(
+    options: &VideoOptions,
+    inputs: &[InputResult],
+) -> Result<(), Failure> {
+    if options.title.is_none() {
+        return Ok(());
+    }
+
+    let is_extra = |input: &&InputResult| matches!(input, Ok(Input::File(path, _)) if DiscExtra::of(path).is_some());
+    let files = inputs.len() - inputs.iter().filter(is_extra).count();
+    if files <= 1 {
         return Ok(());
     }
     Err(Failure::new(ErrorCode::Invalid, format!("cannot use one title for {files} files"))
@@ -243,7 +254,7 @@ impl UploadArgs {
             base_folder: FolderPath::parse(self.folder.as_deref().unwrap_or_default())?,
             leaves_trashed: matches!(on_trashed, Some(OnTrashed::Ask | OnTrashed::Skip)),
             restores_trashed: on_trashed == Some(OnTrashed::Restore),
-            keep_unplayable: self.keep_unplayable,
+            keep_unplayable: self.keep_unplayable || self.all_files,
             title: self.title.clone(),
             description: self.description.clone(),
             tags: self.tag.iter().map(|text| vs_wire::parse_tag(text)).collect(),
@@ -256,6 +267,48 @@ impl UploadArgs {
         })
     }
 
+    fn folder_options(&self) -> FolderOptions {
+        FolderOptions {
+            recursive: self.recursive,
+            include: self.include.clone(),
+            exclude: self.exclude.clone(),
+            all_files: self.all_files,
+        }
+    }
+
+    /// Returns the options for all files. `cluster` is empty if no cluster has been asked.
+    fn transfer_options(
+        &self,
+        options: VideoOptions,
+        inputs: &[InputResult],
+        has_packs: bool,
+        cluster: String,
+    ) -> TransferOptions {
+        // A file has only one resume record, so resuming is off if one file is to become several
+        // videos.
+        let mut names = HashSet::new();
+        let repeats = options.on_duplicate == OnDuplicate::New
+            && !inputs.iter().flatten().all(|input| names.insert(input.name()));
+
+        // Files can be added only to a video that is listed.
+        let wait = match self.transfer.wait {
+            WaitUntil::None if has_packs => WaitUntil::Stored,
+            wait => wait,
+        };
+
+        TransferOptions {
+            verifies_duplicates: self.verify,
+            options,
+            wait,
+            limiter: BandwidthLimit::new(self.transfer.bwlimit),
+            resumable: !self.no_resume && !repeats,
+            cluster,
+            roots: self.paths.clone(),
+            session: None,
+            encoding: self.transfer.encoding,
+        }
+    }
+
     /// Refuses what `--folder` and `--watch` do not go with.
     fn check(&self, app: &App) -> Result<(), Failure> {
         let invalid = |what: &str| Failure::new(ErrorCode::Invalid, what);
@@ -265,8 +318,9 @@ impl UploadArgs {
             return Err(invalid("--folder conflicts with the `folder` tag").hint("omit the tag"));
         }
 
-        if self.keep_unplayable && !self.keep_original {
-            return Err(invalid("--keep-unplayable requires keeping the original")
+        if (self.keep_unplayable || self.all_files) && !self.keep_original {
+            let flag = if self.all_files { "--all-files" } else { "--keep-unplayable" };
+            return Err(invalid(&format!("{flag} requires keeping the original"))
                 .hint("omit `--keep-original`"));
         }
         if self.watch && is_written_at_the_end(app) {

@@ -18,15 +18,11 @@ use vs_wire::v1;
 use vsctl_base::text::short_id;
 use vsctl_terminal::{app::App, output};
 use vsctl_transfer::{
-    scan::files::{FolderOptions, collect_inputs},
+    scan::{files::collect_inputs, selection::FolderOptions},
     upload::{limits::BandwidthLimit, options::VideoOptions, transfer::TransferOptions},
 };
 
-use super::{
-    batch::{Batch, print_upload_plan},
-    flags::TransferArgs,
-    outcome::UPLOAD_OUTCOMES,
-};
+use super::{batch::Batch, dry_run::Plan, flags::TransferArgs, outcome::UPLOAD_OUTCOMES};
 use crate::{completion, tables::video::SESSIONS};
 
 const AFTER_HELP: &str = "\
@@ -151,13 +147,15 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
     UPLOAD_OUTCOMES.check(&app.style)?;
     // The session exists already and keeps the options that it began with.
     let options = VideoOptions { title: non_empty(&session.title), ..VideoOptions::default() };
-    let inputs = collect_inputs(&[args.path], None, &FolderOptions::default())?.inputs;
+    let mut inputs = collect_inputs(&[args.path], None, &FolderOptions::default())?.inputs;
+    // A session has one file, and a disc may have several recordings.
+    inputs.truncate(1);
 
     if app.dry_run {
         let done = human_bytes(session.durable_offset);
         let id = short_id(&session.upload);
         app.ui.plan(&format!("plan: resume {id} from {done}"));
-        return print_upload_plan(inputs, &options, app);
+        return Plan::of_inputs(inputs, &options).print(&options, app);
     }
 
     let transfer = TransferOptions {
@@ -178,6 +176,8 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         jobs: 1,
         continue_on_error: false,
         id_file: None,
+        kept: Default::default(),
+        exported_packs: Default::default(),
         skipped: Default::default(),
     }
     .run(inputs, app)

@@ -21,14 +21,20 @@ pub(crate) enum OnTrashed {
     Ask,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum TrashedVideos {
+    Restored,
+    Left,
+}
+
 /// Restores the videos that an upload has left in the trash if that is wanted, and otherwise says so.
 pub(super) async fn settle(
     videos: &BTreeSet<String>,
     choice: Option<OnTrashed>,
     app: &App,
-) -> Result<(), Failure> {
+) -> Result<TrashedVideos, Failure> {
     if videos.is_empty() {
-        return Ok(());
+        return Ok(TrashedVideos::Left);
     }
 
     let what = counted(videos.len(), "video");
@@ -42,7 +48,7 @@ pub(super) async fn settle(
     };
     if !restores {
         app.ui.message(&format!("! {what} in this upload will be purged from the trash; to keep all, use `--on-trashed restore`"));
-        return Ok(());
+        return Ok(TrashedVideos::Left);
     }
 
     for video in videos {
@@ -50,5 +56,5 @@ pub(super) async fn settle(
         let restored = app.mutate(request, rpc!(meta.restore_video)).await?;
         app.ui.message(&format!("✓ restored {}", sanitize(&restored.title)));
     }
-    Ok(())
+    Ok(TrashedVideos::Restored)
 }

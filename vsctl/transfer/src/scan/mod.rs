@@ -3,8 +3,13 @@
 pub mod content;
 pub mod cut_off;
 pub mod discs;
+mod entries;
 pub mod files;
+pub mod inventory;
+mod list;
 pub mod live_photo;
+pub mod local_tree;
 pub mod naming;
+pub mod selection;
 pub mod sidecars;
 pub mod skipped;

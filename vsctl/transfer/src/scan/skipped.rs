@@ -2,11 +2,22 @@
 
 use std::{
     collections::{BTreeMap, HashSet},
-    path::PathBuf,
+    path::{Path, PathBuf},
 };
 
-use vs_core::text::counted;
-use vs_library::files::kinds::SkippedKind;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::{counted, sanitize},
+};
+use vs_library::files::{
+    kinds::{SkippedKind, has_audio_extension},
+    litter::is_litter_name,
+};
+
+use super::{content::is_media, discs::dvd::may_be_bluray_image, entries::is_system_folder};
+
+/// The most skipped files that are named.
+const NAMED_MAX: usize = 10;
 
 #[derive(Debug, Default)]
 pub struct SkippedFiles(Vec<(PathBuf, SkippedKind)>);
@@ -29,6 +40,48 @@ impl SkippedFiles {
         self.0.retain(|(path, _)| !read.contains(path));
     }
 
+    /// Returns the lines that name the first of the files that a person may miss, and say how to keep them.
+    pub fn names(&self) -> Vec<String> {
+        let missed = Vec::from_iter(self.missed().map(|(path, _)| path));
+        if missed.is_empty() {
+            return Vec::new();
+        }
+
+        let mut lines =
+            Vec::from_iter(first_names(&missed).iter().map(|name| format!("  skipped  {name}")));
+        lines.push("  to keep skipped files too, add `--all-files`".to_owned());
+        lines
+    }
+
+    /// Fails if one of the files has video in it, so that no script deletes the folder.
+    pub fn check_no_video(&self) -> Result<(), Failure> {
+        let has_video = |(path, kind): &&(PathBuf, SkippedKind)| {
+            let has_bytes = || path.metadata().is_ok_and(|file| file.len() > 0);
+            let is_unread = kind.rules_out_video() && !has_audio_extension(path);
+            (is_unread && has_bytes() && is_media(path)) || may_be_bluray_image(path)
+        };
+
+        let videos = Vec::from_iter(self.missed().filter(has_video).map(|(path, _)| path));
+        if videos.is_empty() {
+            return Ok(());
+        }
+
+        let what = format!("skipped {} with video", counted(videos.len(), "file"));
+        let failure = first_names(&videos)
+            .into_iter()
+            .fold(Failure::new(ErrorCode::Partial, what), Failure::because);
+        Err(failure.hint(
+            "keep such files with `--all-files`, or leave them out on purpose with `--exclude`",
+        ))
+    }
+
+    /// Lists the files without the litter of operating systems.
+    fn missed(&self) -> impl Iterator<Item = &(PathBuf, SkippedKind)> {
+        let is_litter =
+            |path: &Path| is_litter_name(path) || path.parent().is_some_and(is_system_folder);
+        self.0.iter().filter(move |(path, _)| !is_litter(path))
+    }
+
     /// Returns a summary such as `3 other files skipped (2 pictures, 1 hidden)`. Files in `stored` are not counted.
     pub fn summary(&self, stored: &HashSet<&String>) -> Option<String> {
         let mut counts = BTreeMap::<SkippedKind, usize>::new();
@@ -46,10 +99,18 @@ impl SkippedFiles {
     }
 }
 
+fn first_names(paths: &[&PathBuf]) -> Vec<String> {
+    let mut names = Vec::from_iter(
+        paths.iter().take(NAMED_MAX).map(|path| sanitize(&path.display().to_string())),
+    );
+    names
+        .extend((paths.len() > NAMED_MAX).then(|| format!("and {} more", paths.len() - NAMED_MAX)));
+    names
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::path::Path;
 
     #[test]
     fn unfinished_files_are_told_by_their_names() {

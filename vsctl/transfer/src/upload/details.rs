@@ -18,9 +18,9 @@ use vs_library::{
 };
 use vs_wire::v1;
 
-use super::options::VideoOptions;
+use super::{options::VideoOptions, source::FileSource};
 use crate::scan::{
-    discs::bluray::place_of,
+    discs::{bluray::place_of, extra::DiscExtra},
     live_photo::is_half_of_live_photo,
     naming::{folder_below, folder_on_disk, title_from_path},
     sidecars::{
@@ -38,6 +38,10 @@ impl VideoOptions {
         // A backup or an export says all there is to say.
         if self.purpose.saved_file().is_some() {
             return (self.clone(), Vec::new());
+        }
+
+        if let Some(extra) = DiscExtra::of(path) {
+            return (self.for_extra(&extra, roots), Vec::new());
         }
 
         let (mut options, warning) = self.for_path(path, roots);
@@ -74,6 +78,27 @@ impl VideoOptions {
         options.hiding = hiding;
         warnings.extend(warning);
         (options, warnings)
+    }
+
+    /// A disc's other recordings lie beside its longest, and are named after it. Those of a film are its extras.
+    fn for_extra(&self, extra: &DiscExtra, roots: &[PathBuf]) -> Self {
+        let (main, _) = self.for_file(&extra.main, roots);
+        let file_name =
+            FileSource::open(&extra.main).map(|file| file.file_name()).unwrap_or_default();
+        let naming = main.naming(&file_name);
+        let is_of_film = naming.kind == VideoKind::Film;
+
+        let mut options = self.clone();
+        options.put_into_folder(&folder_below(roots, place_of(&extra.main)).unwrap_or_default());
+        options.title = Some(cut_to_fit(format!("{} - {}", naming.title, extra.label)));
+        options.facts.is_title_set = true;
+        options.facts.kind = Some(if is_of_film { VideoKind::Extra } else { VideoKind::Clip });
+        options.facts.extra_of = is_of_film.then(|| naming.film.unwrap_or(naming.title));
+        options.facts.date_clues = main.facts.date_clues;
+
+        // A menu may be only a still picture.
+        options.keep_unplayable = self.keep_original;
+        options
     }
 
     /// Returns the options for one file, with only the metadata from its path added, and any warning. The file need not exist.

@@ -14,7 +14,7 @@ use vs_core::{
     limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
 };
 use vs_export::video::ExportedVideo;
-use vs_library::folder::FOLDER_TAG;
+use vs_library::{folder::FOLDER_TAG, naming::VideoFacts};
 use vs_wire::v1;
 use vsctl_base::{calls::identity, context::Context};
 
@@ -55,8 +55,12 @@ impl ExportedUpload {
 
         let token = identity(context).await?.token;
         // A mark that has never hidden anything is stored, and holds once there are accounts.
-        let was_hidden =
-            video.viewers.is_some() && !video.had_no_accounts && !given.options.private;
+        // The files of a video are hidden by whatever hides that.
+        let follows_videos = video.pack().is_some_and(|pack| !pack.videos.is_empty());
+        let was_hidden = video.viewers.is_some()
+            && !video.had_no_accounts
+            && !given.options.private
+            && !follows_videos;
         if token.is_none() && was_hidden {
             return Err(Failure::new(
                 ErrorCode::Conflict,
@@ -266,7 +270,8 @@ impl ExportedUpload {
             }
             .clone(),
             tags: tags.into_iter().map(|(key, value)| v1::Tag { key, value }).collect(),
-            facts: video.facts.known.clone(),
+            facts: VideoFacts { kept: given.facts.kept.clone(), ..VideoFacts::default() }
+                .or(video.facts.known.clone()),
             private: video.viewers.is_some(),
             keep_unplayable: video.is_unplayable,
             on_duplicate: match given.on_duplicate {
@@ -374,7 +379,7 @@ impl ExportedUpload {
 }
 
 /// With `measure`, the nodes are asked for its chunks.
-async fn find_video(
+pub(super) async fn find_video(
     id: &str,
     measure: bool,
     context: &Context,

@@ -191,7 +191,11 @@ async fn open_source(
             (Source::File(file), file_name)
         }
         Input::Stdin => (
-            Source::Stream(StreamSource::new(io::stdin(), transfer.limiter.block_bytes())),
+            Source::Stream(StreamSource::new(
+                io::stdin(),
+                "standard input",
+                transfer.limiter.block_bytes(),
+            )),
             STDIN_NAME.to_owned(),
         ),
     })
@@ -206,7 +210,7 @@ fn open_resume_file(
         return Ok(None);
     }
     let Ok(state_dir) = config_file::state_dir() else { return Ok(None) };
-    let path = file.path.canonicalize()?;
+    let path = file.canonical_path()?;
 
     // All options are part of the key, because another title is another upload.
     let mut request = transfer.options.begin_request("", 0);

@@ -19,7 +19,7 @@ use super::{
     purpose::Purpose,
     transfer::{TransferOptions, UploadOutcome},
 };
-use crate::scan::{files::Input, sidecars::read::read_sidecars};
+use crate::scan::{discs::extra::DiscExtra, files::Input, sidecars::read::read_sidecars};
 
 /// Uploads one input with its subtitles and poster. If it is alone in its command, it also sets
 /// the message that an interruption prints.
@@ -31,6 +31,10 @@ pub async fn upload_file(
     context: &Context,
 ) -> UploadOutcome {
     let mut outcome = UploadOutcome { path: input.name(), ..UploadOutcome::default() };
+    if let Input::File(path, _) = input {
+        outcome.input.clone_from(path);
+    }
+
     let exported = match (input, &transfer.options.purpose) {
         (Input::File(path, _), Purpose::New) => {
             Box::pin(ExportedUpload::prepare(path, transfer, &mut outcome, context)).await
@@ -85,7 +89,10 @@ async fn upload_with_sidecars(
         }
     };
 
-    let conclusion = Conclusion::of(&session, &transfer.options);
+    let mut options = transfer.options.clone();
+    options.keep_unplayable |=
+        matches!(input, Input::File(path, _) if DiscExtra::of(path).is_some());
+    let conclusion = Conclusion::of(&session, &options);
     outcome.failure = conclusion.failure;
     outcome.is_new_video = conclusion.is_new_video;
     outcome.warnings.extend(conclusion.warning);

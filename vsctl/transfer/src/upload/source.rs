@@ -30,8 +30,14 @@ use vs_core::{
     text::shell_quote_path,
 };
 
+use vs_library::naming::stem_of;
+
 use crate::scan::{
-    discs::{bluray, dvd::Dvd, piece::Piece},
+    discs::{
+        bluray,
+        dvd::{self, Dvd},
+        piece::Piece,
+    },
     naming::title_from_path,
 };
 
@@ -72,6 +78,11 @@ pub struct FileVersion {
 }
 
 impl FileVersion {
+    /// Returns the version of any file or folder, even an empty one.
+    pub fn of_file(path: &Path) -> Result<Self, Failure> {
+        Self::of(&[Piece::whole(path)])
+    }
+
     fn of(parts: &[Piece]) -> Result<Self, Failure> {
         let mut version = Self { size: 0, modified_ns: 0 };
         for part in parts {
@@ -120,7 +131,7 @@ impl FileSource {
     /// Checks that the path is a readable file with contents, or a DVD.
     pub fn open(path: &Path) -> Result<Self, Failure> {
         match Dvd::open(path)? {
-            Some(dvd) => Self::of_parts(path, dvd.main_title),
+            Some(dvd) => Self::of_parts(path, dvd.title),
             None => Self::open_whole(path),
         }
     }
@@ -132,7 +143,7 @@ impl FileSource {
 
     fn of_parts(path: &Path, parts: Vec<Piece>) -> Result<Self, Failure> {
         let shown = path.display();
-        if path.try_exists().is_ok_and(|exists| !exists) {
+        if parts[0].path.try_exists().is_ok_and(|exists| !exists) {
             let mut failure = Failure::new(ErrorCode::NotFound, format!("no such file: {shown}"));
 
             // Users of `cp` name the destination last.
@@ -160,7 +171,7 @@ impl FileSource {
         if metadata.len() == 0 {
             return Err(Failure::new(ErrorCode::MediaRejected, format!("{shown} is empty")));
         }
-        File::open(path).map_err(|error| unreadable(path, &error))?;
+        File::open(&parts[0].path).map_err(|error| unreadable(path, &error))?;
 
         Ok(Self {
             path: path.to_owned(),
@@ -172,6 +183,10 @@ impl FileSource {
 
     /// The name that it is stored with.
     pub fn file_name(&self) -> String {
+        if let Some((disc, set)) = dvd::split_title_path(&self.path) {
+            let main = Self { path: disc.to_owned(), ..self.clone() }.file_name();
+            return format!("{} (title {set}).vob", stem_of(&main));
+        }
         if self.parts[0].range.is_some() {
             return format!("{}.vob", self.path.file_stem().unwrap_or_default().to_string_lossy());
         }
@@ -183,6 +198,16 @@ impl FileSource {
             return format!("{}.vob", title_from_path(&self.path).as_deref().unwrap_or("DVD"));
         }
         self.path.file_name().unwrap_or(self.path.as_os_str()).to_string_lossy().into_owned()
+    }
+
+    /// Returns its path without links. That of a DVD's title leads to no file.
+    pub(crate) fn canonical_path(&self) -> io::Result<PathBuf> {
+        match dvd::split_title_path(&self.path) {
+            Some((disc, _)) => {
+                Ok(disc.canonicalize()?.join(self.path.file_name().unwrap_or_default()))
+            }
+            None => self.path.canonicalize(),
+        }
     }
 
     /// Watches a file that was written just now, and fails if it grows.
@@ -403,8 +428,12 @@ pub struct StreamSource {
 }
 
 impl StreamSource {
-    /// Starts to read on a thread of its own.
-    pub(crate) fn new(mut from: impl Read + Send + 'static, block_bytes: usize) -> Self {
+    /// Starts to read on a thread of its own. `name` is what messages call the input.
+    pub(crate) fn new(
+        mut from: impl Read + Send + 'static,
+        name: &'static str,
+        block_bytes: usize,
+    ) -> Self {
         let (queue, live) = mpsc::channel(READ_AHEAD);
         let running_hash = Arc::new(Mutex::new(RunningHash::default()));
         let hash = Arc::clone(&running_hash);
@@ -425,7 +454,7 @@ impl StreamSource {
                         Ok(block)
                     }
                     Err(error) => {
-                        Err(Failure::new(ErrorCode::LocalFile, "cannot read standard input")
+                        Err(Failure::new(ErrorCode::LocalFile, format!("cannot read {name}"))
                             .because(error))
                     }
                 };
@@ -620,7 +649,7 @@ mod tests {
 
     #[tokio::test]
     async fn stream_replays_unacknowledged_pieces() {
-        let source = StreamSource::new(io::Cursor::new(b"0123456789".to_vec()), 3);
+        let source = StreamSource::new(io::Cursor::new(b"0123456789".to_vec()), "digits", 3);
         let mut first = source.blocks(0);
         for _ in 0..3 {
             first.recv().await.unwrap().unwrap();

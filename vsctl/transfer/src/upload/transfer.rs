@@ -44,7 +44,10 @@ pub struct TransferOptions {
 /// How the upload of one file ended.
 #[derive(Debug, Default)]
 pub struct UploadOutcome {
+    /// The name of its input, as it is shown.
     pub path: String,
+    /// Empty for standard input.
+    pub input: PathBuf,
     pub session: Option<v1::Session>,
     pub bytes: u64,
     pub sha256: Option<String>,

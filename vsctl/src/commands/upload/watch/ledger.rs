@@ -12,7 +12,10 @@ use std::{
 
 use serde::{Deserialize, Serialize};
 use vs_client::cli::config_file::state_dir;
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+};
 use vs_wire::v1;
 use vsctl_transfer::upload::source::FileVersion;
 
@@ -55,6 +58,10 @@ enum Line {
         video: String,
         asset: u64,
     },
+    /// The library has a path of a video, or a file for some videos. This is the hash of all that.
+    Kept {
+        kept: String,
+    },
     /// A recovery has lost this video, so its files count as not sent.
     Lost {
         lost: String,
@@ -74,6 +81,7 @@ pub(super) struct Ledger {
     sizes: HashSet<u64>,
     /// The asset of each video.
     assets: HashMap<String, u64>,
+    kept: HashSet<String>,
 }
 
 impl Ledger {
@@ -102,6 +110,7 @@ impl Ledger {
             last_paths: HashMap::new(),
             sizes: HashSet::new(),
             assets: HashMap::new(),
+            kept: HashSet::new(),
         };
         for line in bytes.split(|byte| *byte == b'\n').flat_map(serde_json::from_slice) {
             ledger.apply(line);
@@ -146,18 +155,37 @@ impl Ledger {
         self.append(Line::Asset { video, asset })
     }
 
+    /// Whether a file in this state has been kept for just these videos.
+    pub(super) fn is_kept(&self, file: &FileState, videos: &[String]) -> bool {
+        self.kept.contains(&kept_key(file, videos))
+    }
+
+    pub(super) fn mark_kept(&mut self, files: &[(FileState, Vec<String>)]) -> Result<(), Failure> {
+        self.append_all(
+            files
+                .iter()
+                .map(|(file, videos)| Line::Kept { kept: kept_key(file, videos) })
+                .collect(),
+        )
+    }
+
     /// Forgets that the files of a video were sent.
     pub(super) fn mark_lost(&mut self, video: String) -> Result<(), Failure> {
         self.append(Line::Lost { lost: video })
     }
 
-    /// Returns once the line is durable.
     fn append(&mut self, line: Line) -> Result<(), Failure> {
-        let text = format!("{}\n", serde_json::json!(line));
+        self.append_all(vec![line])
+    }
+
+    /// Returns once the lines are durable.
+    fn append_all(&mut self, lines: Vec<Line>) -> Result<(), Failure> {
+        let text: String =
+            lines.iter().map(|line| format!("{}\n", serde_json::json!(line))).collect();
         let written = self.file.write_all(text.as_bytes()).and_then(|()| self.file.sync_data());
         written.map_err(|error| unusable(&self.path, &error))?;
 
-        self.apply(line);
+        lines.into_iter().for_each(|line| self.apply(line));
         Ok(())
     }
 
@@ -165,6 +193,7 @@ impl Ledger {
         match line {
             Line::Sent(sent) => self.remember(sent),
             Line::Asset { video, asset } => _ = self.assets.insert(video, asset),
+            Line::Kept { kept } => _ = self.kept.insert(kept),
             Line::Lost { lost } => {
                 self.assets.remove(&lost);
                 for videos in self.by_state.values_mut().chain(self.by_sha256.values_mut()) {
@@ -181,6 +210,10 @@ impl Ledger {
         self.by_state.entry(file).or_default().push(video.clone());
         self.by_sha256.entry(sha256).or_default().push(video);
     }
+}
+
+fn kept_key(file: &FileState, videos: &[String]) -> String {
+    Hash::of(serde_json::json!([file, videos]).to_string().as_bytes()).to_string()
 }
 
 fn unusable(path: &Path, error: &io::Error) -> Failure {

@@ -10,6 +10,7 @@
 //!   that came from the path [follow](rename) the file.
 
 mod healing;
+mod kept;
 mod ledger;
 mod recovery;
 mod rename;
@@ -26,13 +27,16 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
 };
+use vs_export::video::ExportedVideo;
 use vs_library::files::companions::SidecarFile;
 use vs_wire::v1;
 use vsctl_terminal::app::App;
 use vsctl_transfer::{
     scan::{
         cut_off,
-        files::{FolderOptions, Input, find_inputs},
+        files::{Input, find_inputs},
+        inventory::KeepPlan,
+        selection::FolderOptions,
         sidecars::{detail_files::DetailFiles, read::read_sidecars},
     },
     upload::{
@@ -44,7 +48,7 @@ use vsctl_transfer::{
     },
 };
 
-use self::healing::Healer;
+use self::{healing::Healer, kept::PendingFile};
 use super::batch::Batch;
 use crate::commands::access::seen_by;
 use ledger::{FileState, Ledger, Sent};
@@ -61,7 +65,7 @@ const CUT_OFF_QUIET_TIME: Duration = Duration::from_secs(6 * 3600);
 const RETRY_SOON: Duration = Duration::from_secs(15);
 const RETRY_LATE: Duration = Duration::from_secs(3600);
 
-/// A file that belongs to a video.
+/// A file that a video takes tracks or details from.
 enum Companion<'a> {
     Track(&'a SidecarFile),
     Details,
@@ -105,18 +109,19 @@ pub(super) async fn run(batch: &Batch, folders: &FolderOptions, app: &App) -> an
     loop {
         recovery.run_if_due(&mut watcher.ledger, app).await?;
         watcher.healer.ask_if_due(app).await;
-        let inputs = watcher.scan(folders);
+        let (inputs, kept) = watcher.scan(folders);
         let scan_time = watcher.round_began.elapsed();
         for input in &inputs {
             Box::pin(watcher.keep_uploaded(input)).await?;
         }
+        Box::pin(watcher.keep_files(kept)).await?;
         tokio::time::sleep(SCAN_INTERVAL_MIN.max(scan_time * IDLE_PER_SCAN)).await;
     }
 }
 
 impl Watcher<'_> {
-    /// Begins a round, and lists the videos in the folders.
-    fn scan(&mut self, folders: &FolderOptions) -> Vec<Input> {
+    /// Begins a round, and lists the videos and the other files in the folders.
+    fn scan(&mut self, folders: &FolderOptions) -> (Vec<Input>, KeepPlan) {
         self.round_began = Instant::now();
         self.due_before = std::mem::take(&mut self.due);
         self.retries.retain(|_, at| *at > self.round_began);
@@ -145,7 +150,10 @@ impl Watcher<'_> {
             self.app.ui.message(&format!("! {}", sanitize(new)));
         }
         self.warnings = warnings;
-        inputs
+
+        // A pack of an export is read back only by a command that ends.
+        inputs.retain(|input| !matches!(input, Input::File(path, _) if ExportedVideo::pack_at(path).is_some()));
+        (inputs, found.kept)
     }
 
     async fn keep_uploaded(&mut self, input: &Input) -> anyhow::Result<()> {
@@ -191,6 +199,31 @@ impl Watcher<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Keeps the paths of the uploaded videos, and the other files that are new and have stopped growing.
+    async fn keep_files(&mut self, mut plan: KeepPlan) -> Result<(), Failure> {
+        let video_of = |input: &Path| self.ledger.videos_of(&state_of(input)?).first().cloned();
+        let videos = kept::videos_by_input(&plan, video_of);
+        let pending = kept::retain_pending(&mut plan, &videos, |file| {
+            !self.ledger.is_kept(&file.state, &file.videos) && self.is_due(&file.path, &file.state)
+        });
+        if pending.is_empty() {
+            return Ok(());
+        }
+
+        let report = kept::keep(&plan, &videos, &self.batch.transfer, self.app).await;
+
+        let mut done = Vec::new();
+        for PendingFile { path, state, videos } in pending {
+            match report.failures.first() {
+                Some(failure) if !report.added.contains(&path) && !report.known.contains(&path) => {
+                    self.try_later(state, failure);
+                }
+                _ => done.push((state, videos)),
+            }
+        }
+        self.ledger.mark_kept(&done)
     }
 
     async fn heal_if_damaged(&mut self, path: &Path, state: &FileState) {

@@ -9,6 +9,8 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use vs_library::files::kinds::is_hidden;
+
 const CLIP_EXTENSION: &str = "m2ts";
 
 /// The clips in this folder, the largest first. Empty unless it is the `STREAM` of a Blu-ray.
@@ -19,7 +21,8 @@ pub(crate) fn clips(folder: &Path) -> Vec<PathBuf> {
     let entries = is_on_disc.then(|| fs::read_dir(folder).ok()).flatten();
 
     let mut clips: Vec<_> = entries.into_iter().flatten().flatten().map(|it| it.path()).collect();
-    clips.retain(|path| path.extension().is_some_and(|it| it == CLIP_EXTENSION));
+    clips
+        .retain(|path| path.extension().is_some_and(|it| it == CLIP_EXTENSION) && !is_hidden(path));
     clips.sort_by_cached_key(|path| {
         (Reverse(path.metadata().map_or(0, |it| it.len())), path.clone())
     });

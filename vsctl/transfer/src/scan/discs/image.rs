@@ -20,8 +20,10 @@ const DIRECTORY_BYTES_MAX: u64 = 1 << 20;
 /// Why an image gives no video.
 #[derive(Debug)]
 pub(crate) enum ImageError {
-    /// The image is not a video DVD. It may be a Blu-ray or a data disc.
+    /// It is a data disc.
     NoDvd,
+    /// It has a folder `BDMV`, or only a file system that is not read.
+    MayBeBluRay,
     Damaged,
     Unreadable(io::Error),
 }
@@ -64,20 +66,22 @@ pub(crate) fn video_files(path: &Path) -> Result<Option<Vec<Piece>>, ImageError>
     let descriptors: Vec<_> = DESCRIPTOR_SECTORS.map_while(sector).collect();
     let Some(primary) = descriptors.iter().find(|bytes| bytes.starts_with(PRIMARY_MAGIC)) else {
         let is_udf = descriptors.iter().any(|bytes| bytes.starts_with(UDF_MAGIC));
-        return if is_udf { Err(ImageError::NoDvd) } else { Ok(None) };
+        return if is_udf { Err(ImageError::MayBeBluRay) } else { Ok(None) };
     };
 
     let root = Record::parse(&primary[ROOT_RECORD_AT..]).ok_or(ImageError::Damaged)?;
-    let mut top = entries(&file, &root)?.into_iter();
-    let folder =
-        top.find(|it| it.name.eq_ignore_ascii_case("VIDEO_TS")).ok_or(ImageError::NoDvd)?;
+    let top = entries(&file, &root)?;
+    let find = |name| top.iter().find(|entry| entry.name.eq_ignore_ascii_case(name));
+    let otherwise =
+        if find("BDMV").is_some() { ImageError::MayBeBluRay } else { ImageError::NoDvd };
+    let folder = find("VIDEO_TS").ok_or(otherwise)?;
 
     let image_bytes = file.metadata()?.len();
     let piece = |Record { name, range }| match range.end <= image_bytes {
         true => Ok(Piece { name, path: path.to_owned(), range: Some(range) }),
         false => Err(ImageError::Damaged),
     };
-    entries(&file, &folder)?.into_iter().map(piece).collect::<Result<_, _>>().map(Some)
+    entries(&file, folder)?.into_iter().map(piece).collect::<Result<_, _>>().map(Some)
 }
 
 fn entries(file: &File, directory: &Record) -> Result<Vec<Record>, ImageError> {

@@ -7,8 +7,6 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use vs_core::text::shell_quote_path;
-
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Piece {
     /// The file name, such as `VTS_01_1.VOB`.
@@ -39,21 +37,5 @@ impl Piece {
         let mut file = File::open(&self.path)?;
         file.seek(SeekFrom::Start(start))?;
         Ok(file.take(range.end.saturating_sub(start)))
-    }
-}
-
-/// A shell command that prints these pieces one after the other.
-pub(crate) fn command_to_print(pieces: &[Piece]) -> String {
-    let of_image = |piece: &Piece| {
-        let Range { start, end } = piece.range.clone()?;
-        let path = shell_quote_path(&piece.path);
-        Some(format!("tail -c +{} {path} | head -c {};", start + 1, end - start))
-    };
-    match pieces.iter().map(of_image).collect::<Option<Vec<_>>>() {
-        Some(commands) => format!("{{ {} }}", commands.join(" ")),
-        None => format!(
-            "cat {}",
-            Vec::from_iter(pieces.iter().map(|it| shell_quote_path(&it.path))).join(" ")
-        ),
     }
 }

@@ -1,0 +1,363 @@
+//! Keeps what a folder has beside the bytes of its videos: their paths, their companions, and its other files.
+//!
+//! Invariant: only files that are missing from the library are sent, and none replaces another.
+
+use std::{
+    collections::{BTreeSet, HashMap},
+    io,
+    path::{Path, PathBuf},
+};
+
+use futures::{StreamExt, TryStreamExt, stream};
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    id::VideoId,
+};
+use vs_export::written_files::content_of;
+use vs_library::{
+    kept::{
+        Content, Extent, FILES_MAX, KeptFile, Pack, archive::EntryKind, path::KeptPath,
+        split_into_packs,
+    },
+    naming::stem_of,
+};
+use vs_wire::v1::{self, FilePlan, FileState};
+use vsctl_base::{context::Context, ui::ProgressReporter};
+
+use super::{
+    pack::{PackedFile, modified_ms, upload_pack},
+    transfer::{TransferOptions, UploadOutcome},
+};
+use crate::{
+    scan::inventory::{KeepPlan, LocalFile, Origin, PlannedGroup, PlannedVideo},
+    verify::check_files,
+};
+
+/// Most packs are small, and their time goes into waiting for the log.
+const GROUPS_AT_ONCE: usize = 8;
+/// Stands for the hash of a file that has not been read. No bytes have it.
+const UNREAD: Hash = Hash([0; 32]);
+
+/// Where the files of an input go.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Recipient {
+    Video(VideoId),
+    /// Its video is another account's, so they become files of their folder.
+    Folder,
+}
+
+impl Recipient {
+    /// Returns `None` if the upload has made no video.
+    pub fn of(outcome: &UploadOutcome) -> Option<Self> {
+        let session = outcome.session.as_ref()?;
+        let id = session.video.parse().ok()?;
+        Some(if session.is_of_another { Self::Folder } else { Self::Video(id) })
+    }
+}
+
+/// What has become of the files, or in a dry run what would.
+#[derive(Debug, Default)]
+pub struct KeepReport {
+    pub added: BTreeSet<PathBuf>,
+    /// The library had these already.
+    pub known: BTreeSet<PathBuf>,
+    /// Those among the added ones whose paths have other bytes in the library.
+    pub changed: BTreeSet<PathBuf>,
+    /// These were not kept, because their videos have failed, are in the trash or are gone.
+    pub orphaned: BTreeSet<PathBuf>,
+    pub failures: Vec<Failure>,
+}
+
+/// Keeps the files of one command.
+#[derive(Debug)]
+pub struct Keeper<'a> {
+    /// By the paths of the inputs.
+    pub recipients: &'a HashMap<PathBuf, Recipient>,
+    pub transfer: &'a TransferOptions,
+    pub reporter: &'a ProgressReporter,
+    pub context: &'a Context,
+}
+
+impl KeepReport {
+    fn merge(&mut self, other: Self) {
+        self.added.extend(other.added);
+        self.known.extend(other.known);
+        self.changed.extend(other.changed);
+        self.orphaned.extend(other.orphaned);
+        self.failures.extend(other.failures);
+    }
+
+    /// Counts files that were stored, or were there. Empty folders are not counted.
+    fn count(&mut self, file: &PackedFile, plan: FilePlan) {
+        if file.entry.kind == EntryKind::EmptyFolder {
+            return;
+        }
+
+        if plan == FilePlan::Changed {
+            self.changed.insert(file.local.clone());
+        }
+        let counted = if plan == FilePlan::Kept { &mut self.known } else { &mut self.added };
+        counted.insert(file.local.clone());
+    }
+}
+
+impl Keeper<'_> {
+    /// Goes on after a file that cannot be read, and stops when the library fails.
+    pub async fn keep(&self, plan: &KeepPlan) -> KeepReport {
+        let mut report = KeepReport::default();
+        let concerns_library =
+            |failure: &Failure| failure.code.is_retryable() || failure.code == ErrorCode::NoSpace;
+
+        if !self.context.dry_run {
+            report.failures.extend(self.name_videos(&plan.videos).await);
+        }
+
+        let groups = stream::iter(&plan.groups).map(|group| Box::pin(self.keep_group(group)));
+        let mut reports = groups.buffer_unordered(GROUPS_AT_ONCE);
+        while !report.failures.iter().any(concerns_library)
+            && let Some(of_group) = reports.next().await
+        {
+            report.merge(of_group);
+        }
+
+        report.known.retain(|path| !report.added.contains(path));
+        report
+    }
+
+    /// Notes the paths of videos, and returns what has failed.
+    async fn name_videos(&self, videos: &[PlannedVideo]) -> Vec<Failure> {
+        let mut names = Vec::new();
+        let mut failures = Vec::new();
+
+        for video in videos {
+            let Some(Recipient::Video(id)) = self.recipients.get(&video.input) else { continue };
+            let name =
+                |file: KeptFile| v1::VideoName { video: id.to_string(), file: Some(file.into()) };
+
+            match self.files_of(&video.origin).await {
+                Ok(files) => names.extend(files.into_iter().map(name)),
+                Err(failure) => failures.push(failure),
+            }
+        }
+
+        for page in names.chunks(FILES_MAX) {
+            let request = v1::NameFilesRequest { names: page.to_vec() };
+            if let Err(failure) = self.context.query(request, rpc!(files.name_files)).await {
+                failures.push(failure);
+                break;
+            }
+        }
+        failures
+    }
+
+    async fn files_of(&self, origin: &Origin) -> Result<Vec<KeptFile>, Failure> {
+        let describe = |file: &LocalFile, content| {
+            let metadata = file.path.metadata().map_err(|error| unreadable(&file.path, &error))?;
+            Ok::<_, Failure>(KeptFile {
+                path: self.path_of(file),
+                modified_ms: modified_ms(&metadata),
+                content,
+            })
+        };
+
+        let parts = match origin {
+            Origin::Whole(file) => return Ok(vec![describe(file, Content::Whole)?]),
+            Origin::Image(file) => return Ok(vec![describe(file, Content::Container)?]),
+            Origin::Joined(parts) => parts,
+        };
+        if let [only] = &parts[..] {
+            return Ok(vec![describe(only, Content::Whole)?]);
+        }
+
+        let mut files = Vec::new();
+        let mut offset = 0;
+        for part in parts {
+            let content = content_of(&part.path).await?;
+            files.push(describe(
+                part,
+                Content::Part(Extent { offset, bytes: content.bytes, sha256: content.sha256 }),
+            )?);
+            offset += content.bytes;
+        }
+        Ok(files)
+    }
+
+    async fn keep_group(&self, group: &PlannedGroup) -> KeepReport {
+        let mut report = KeepReport::default();
+
+        let recipients =
+            Vec::from_iter(group.videos.iter().filter_map(|input| self.recipients.get(input)));
+        let is_orphaned = recipients.is_empty() && !group.videos.is_empty();
+        if is_orphaned && !self.context.dry_run {
+            report.orphaned.extend(group.files.iter().map(|file| file.path.clone()));
+            return report;
+        }
+
+        let mut files = Vec::new();
+        for file in &group.files {
+            match PackedFile::open(&file.path, self.path_of(file)) {
+                Ok(file) => files.push(file),
+                Err(error) => report.failures.push(unreadable(&file.path, &error)),
+            }
+        }
+
+        // In a dry run, its videos are yet to be uploaded.
+        if is_orphaned {
+            files.iter().for_each(|file| report.count(file, FilePlan::New));
+            return report;
+        }
+
+        let id_of = |recipient: &Recipient| {
+            if let Recipient::Video(id) = recipient { Some(*id) } else { None }
+        };
+        let videos = BTreeSet::from_iter(recipients.into_iter().filter_map(id_of));
+        let pack = Pack { has_previews: group.has_previews && !videos.is_empty(), videos };
+        let subject = if let [only] = &group.videos[..] { only.file_name() } else { None };
+        let subject = subject.map(|name| stem_of(&name.to_string_lossy()).to_owned());
+
+        let layers = with_unique_paths(files);
+        let measure: fn(&PackedFile) -> (&KeptPath, u64) =
+            |file| (&file.entry.path, file.entry.content_bytes());
+        for some in layers.iter().flat_map(|layer| split_into_packs(layer, measure)) {
+            if let Err(failure) =
+                self.keep_files(some, &pack, subject.as_deref(), &mut report).await
+            {
+                let is_local = failure.code == ErrorCode::LocalFile;
+                report.failures.push(not_kept(some, failure));
+                if !is_local {
+                    break;
+                }
+            }
+        }
+        report
+    }
+
+    /// Sends the files that are missing from the library as one pack.
+    async fn keep_files(
+        &self,
+        files: &[PackedFile],
+        pack: &Pack,
+        subject: Option<&str>,
+        report: &mut KeepReport,
+    ) -> Result<(), Failure> {
+        let plans = self.plan(files, pack).await?;
+
+        let missing = files.iter().zip(&plans).filter(|(_, plan)| **plan != FilePlan::Kept);
+        let missing = Vec::from_iter(missing.map(|(file, _)| file.clone()));
+        if !missing.is_empty() && !self.context.dry_run {
+            upload_pack(
+                &missing,
+                pack.clone(),
+                subject,
+                self.transfer,
+                self.reporter,
+                self.context,
+            )
+            .await?;
+        }
+
+        files.iter().zip(plans).for_each(|(file, plan)| report.count(file, plan));
+        Ok(())
+    }
+
+    /// Asks what the library has of each file. Only those whose paths it knows are read for that.
+    async fn plan(&self, files: &[PackedFile], pack: &Pack) -> Result<Vec<FilePlan>, Failure> {
+        let unread = |file: &PackedFile| v1::LocalFile {
+            path: file.entry.path.as_str().to_owned(),
+            sha256: if file.entry.kind == EntryKind::EmptyFolder {
+                Vec::new()
+            } else {
+                UNREAD.0.to_vec()
+            },
+        };
+        let mut request = v1::PlanFilesRequest {
+            videos: pack.videos.iter().map(VideoId::to_string).collect(),
+            files: files.iter().map(unread).collect(),
+        };
+
+        let mut plans = self.ask(request.clone()).await?;
+        if plans.contains(&FilePlan::Changed) {
+            for ((asked, file), plan) in request.files.iter_mut().zip(files).zip(&plans) {
+                if *plan == FilePlan::Changed && file.entry.kind != EntryKind::EmptyFolder {
+                    asked.sha256 = content_of(&file.local).await?.sha256.0.to_vec();
+                }
+            }
+            plans = self.ask(request.clone()).await?;
+        }
+
+        if self.transfer.verifies_duplicates && !self.context.dry_run {
+            self.forget_damaged(request.files, &mut plans).await?;
+        }
+        Ok(plans)
+    }
+
+    /// Has the library read the files that it has, and plans those anew that are not intact.
+    async fn forget_damaged(
+        &self,
+        files: Vec<v1::LocalFile>,
+        plans: &mut [FilePlan],
+    ) -> Result<(), Failure> {
+        let kept = files
+            .into_iter()
+            .zip(plans)
+            .filter(|(file, plan)| **plan == FilePlan::Kept && !file.sha256.is_empty());
+        let (files, mut plans): (Vec<_>, Vec<_>) = kept.unzip();
+
+        let mut checks =
+            check_files(v1::CheckFilesRequest { files, dry_run: false }, self.context).await?;
+        while let Some(check) = checks.try_next().await? {
+            if let Some(plan) = plans.get_mut(check.index as usize)
+                && check.state() != FileState::Intact
+            {
+                **plan = FilePlan::New;
+            }
+        }
+        Ok(())
+    }
+
+    /// A file without an answer counts as new.
+    async fn ask(&self, request: v1::PlanFilesRequest) -> Result<Vec<FilePlan>, Failure> {
+        let files = request.files.len();
+        let mut plans =
+            Vec::from_iter(self.context.query(request, rpc!(files.plan_files)).await?.plans());
+        plans.resize(files, FilePlan::New);
+        Ok(plans)
+    }
+
+    fn path_of(&self, file: &LocalFile) -> KeptPath {
+        let options = &self.transfer.options;
+        let top = if options.folder_tag().is_some() {
+            options.folder()
+        } else {
+            options.base_folder.clone()
+        };
+        file.below.under(&top)
+    }
+}
+
+/// Splits files so that no list has a path twice. Two uploaded folders may have the same names, and a tar file must not.
+fn with_unique_paths(files: Vec<PackedFile>) -> Vec<Vec<PackedFile>> {
+    let mut counts = HashMap::<KeptPath, usize>::new();
+    let mut layers = Vec::<Vec<_>>::new();
+
+    for file in files {
+        let count = counts.entry(file.entry.path.clone()).or_default();
+        layers.resize_with(layers.len().max(*count + 1), Vec::new);
+        layers[*count].push(file);
+        *count += 1;
+    }
+    layers
+}
+
+fn unreadable(path: &Path, error: &io::Error) -> Failure {
+    Failure::new(ErrorCode::LocalFile, format!("cannot read {}", path.display())).because(error)
+}
+
+fn not_kept(files: &[PackedFile], failure: Failure) -> Failure {
+    let first = files.first().map(|file| file.local.display().to_string()).unwrap_or_default();
+    let others =
+        if files.len() > 1 { format!(" and {} more", files.len() - 1) } else { String::new() };
+    Failure { what: format!("cannot keep {first}{others}: {}", failure.what), ..failure }
+}
