@@ -3,6 +3,7 @@
 
 mod apps;
 mod browsing;
+mod cards;
 mod compatibility;
 mod consensus;
 mod disks;

@@ -4,8 +4,8 @@
 //! alternate under the same load: each client has its own connection and one call in flight. The
 //! result is the median ratio over the rounds. `--quick` is a smoke test of a minute or two.
 //! `--json FILE` saves the results. Name parts (`calls`, `parts`, `death`, `library`, `journal`,
-//! `mirror`, `backups`, `people`, `timeline`, `apps`, `console`, `events`, `search`) to run only those. The last two install
-//! RabbitMQ and OpenSearch.
+//! `mirror`, `card`, `backups`, `people`, `timeline`, `apps`, `console`, `events`, `search`) to run only those. The last two
+//! install RabbitMQ and OpenSearch.
 //!
 //! # Compared operations
 //!
@@ -34,6 +34,7 @@ mod apps;
 mod backups;
 mod browsing;
 mod calls;
+mod card;
 mod console;
 mod dialogue;
 mod etcd;
@@ -101,9 +102,9 @@ struct BenchContext<'a> {
     effort: Effort,
 }
 
-const PARTS: [&str; 13] = [
-    "calls", "parts", "death", "library", "journal", "mirror", "backups", "people", "timeline",
-    "apps", "console", "events", "search",
+const PARTS: [&str; 14] = [
+    "calls", "parts", "death", "library", "journal", "mirror", "card", "backups", "people",
+    "timeline", "apps", "console", "events", "search",
 ];
 
 fn main() -> ExitCode {
@@ -143,6 +144,9 @@ fn measure(options: &Options) -> BenchResult<()> {
     }
     if options.wants("mirror") {
         mirror::measure(&mut lab)?;
+    }
+    if options.wants("card") {
+        card::measure(&mut lab)?;
     }
     if options.wants("backups") {
         backups::measure(&mut lab)?;
