@@ -60,7 +60,7 @@ pub(super) fn finish(
     others: Vec<Failure>,
     app: &App,
 ) -> anyhow::Result<Exit> {
-    let done = report.videos.len() - report.failures.len();
+    let done = listed(&report).count() - report.failures.len();
 
     let failures = print(report, verb, others.is_empty(), app)?;
     for failure in &others {
@@ -87,11 +87,19 @@ pub(super) fn print(
         output::list(
             &app.style,
             &OUTCOMES,
-            &Vec::from_iter(report.videos.iter().map(OutcomeRow::new)),
+            &Vec::from_iter(listed(&report).map(OutcomeRow::new)),
             None,
         )?;
     }
     Ok(report.failures)
+}
+
+/// Scripts take each row for a video, so a pack has one only if it has failed.
+fn listed<'r>(report: &'r Report<'_>) -> impl Iterator<Item = &'r VideoOutcome> {
+    report
+        .videos
+        .iter()
+        .filter(|row| row.status == Status::Failed || !report.packs.contains(&row.id))
 }
 
 /// A line such as `✓ 3 videos, 1 added, 2 unchanged; 1.0 GiB copied`.
