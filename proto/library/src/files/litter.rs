@@ -17,13 +17,17 @@ const HIDDEN_SYSTEM_FOLDERS: [&str; 7] = [
 const SYSTEM_FILES: [&str; 6] =
     [".directory", ".ds_store", ".localized", "desktop.ini", "ehthumbs.db", "thumbs.db"];
 
-/// Whether a folder holds a system's thumbnails, indexes, snapshots or trash.
+/// A killed export leaves such a folder.
+const SCRATCH_PREFIX: &str = ".vsctl-";
+
+/// Whether a folder holds a system's thumbnails, indexes, snapshots or trash, or our own temporary files.
 #[must_use]
 pub fn is_litter_folder(folder: &Path) -> bool {
     let name = lowercase_name(folder);
     SYSTEM_FOLDERS.contains(&name.as_str())
         || HIDDEN_SYSTEM_FOLDERS.contains(&name.as_str())
         || name.starts_with(".trash-")
+        || name.starts_with(SCRATCH_PREFIX)
 }
 
 /// Whether a file has the name of a system's notes, or of a file in Android's trash.

@@ -225,8 +225,9 @@ impl Batch {
 
         albums?;
         kept?;
-        self.skipped.check_no_video()?;
+
         self.exports.iter().try_for_each(Export::check_complete)?;
+        self.skipped.check_no_video()?;
         Ok(exit)
     }
 
