@@ -2,6 +2,7 @@
 
 use vs_core::{hash::Hash, id::VideoId};
 use vs_library::{
+    file_names::portable_name,
     folder::{FOLDER_TAG, FolderPath},
     kept::{
         Content, Extent, KeptFile, KeptFiles, Pack, archive::Entry, folder_around, path::KeptPath,
@@ -87,7 +88,7 @@ impl v1::BeginRequest {
     pub fn of_pack(pack: Pack, subject: Option<&str>, entries: &[&Entry]) -> Self {
         let folder = folder_around(entries.iter().map(|entry| &entry.path));
         let folder_tag = v1::Tag { key: FOLDER_TAG.to_owned(), value: folder.as_str().to_owned() };
-        let title = pack.title(subject.unwrap_or(folder.name()));
+        let title = title_of_pack(&pack, subject.unwrap_or(folder.name()));
         let kept = KeptFiles { pack: Some(pack), ..KeptFiles::default() };
 
         Self {
@@ -99,6 +100,13 @@ impl v1::BeginRequest {
             ..Self::default()
         }
     }
+}
+
+/// `subject` is what its video or its folder is called.
+fn title_of_pack(pack: &Pack, subject: &str) -> String {
+    let subject = portable_name(subject);
+    let what = if pack.has_previews { "previews" } else { "files" };
+    if subject.is_empty() { format!("Library ({what})") } else { format!("{subject} ({what})") }
 }
 
 impl v1::Video {

@@ -112,16 +112,6 @@ impl KeptFiles {
     }
 }
 
-impl Pack {
-    /// Returns the title of a pack. `subject` is what its video or its folder is called.
-    #[must_use]
-    pub fn title(&self, subject: &str) -> String {
-        let subject = crate::file_names::portable_name(subject);
-        let what = if self.has_previews { "previews" } else { "files" };
-        if subject.is_empty() { format!("Library ({what})") } else { format!("{subject} ({what})") }
-    }
-}
-
 /// Returns the folder for a pack: the deepest one around all its files that a video could be in.
 pub fn folder_around<'a>(paths: impl Iterator<Item = &'a KeptPath>) -> FolderPath {
     let widen = |mut around: FolderPath, folder: FolderPath| {

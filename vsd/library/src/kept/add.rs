@@ -20,7 +20,7 @@ use vsd_core_state::{
     meta::{LibraryCommand, View, table::VideoRecord},
 };
 
-use super::check_file_count;
+use super::limit::check_file_count;
 use crate::{
     upload::packs::find_for_files,
     videos::{files::is_returnable, service::Library},

@@ -24,8 +24,8 @@ use vsd_core_state::{
 };
 
 use super::{
-    check_file_count,
     copies::{Reading, Survey, is_needed_for_original, overlap},
+    limit::check_file_count,
     lookup::{Finder, Holder, Lookup},
 };
 use crate::videos::{

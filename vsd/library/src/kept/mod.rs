@@ -5,18 +5,6 @@
 mod add;
 pub(crate) mod check;
 mod copies;
+mod limit;
 mod lookup;
 pub mod tree;
-
-use vs_core::{
-    error::{ErrorCode, Failure},
-    limit::PAGE_ITEMS_MAX,
-};
-
-fn check_file_count(files: usize) -> Result<(), Failure> {
-    if files > PAGE_ITEMS_MAX as usize {
-        let what = format!("the request exceeds the maximum of {PAGE_ITEMS_MAX} files");
-        return Err(Failure::new(ErrorCode::Invalid, what));
-    }
-    Ok(())
-}
