@@ -226,7 +226,7 @@ fn a_download_of_yt_dlp_keeps_its_details_and_not_its_cookies() {
     write_video(tools, "A gate [aB3dE5gH7jK].mp4");
     write_video(tools, "A gate [aB3dE5gH7jK].f136.mp4");
     write(tools, "A gate [aB3dE5gH7jK].info.json", details.to_string());
-    must(tools, "upload -r videos");
+    tools.vsctl(&["upload", "-r", "videos"]).exits(9).says(&["skipped 1 file with video"]);
 
     assert_eq!(titles(tools, &[]), ["A gate: hinges / latch?"]);
     let video = tools.show("@last");
@@ -236,6 +236,7 @@ fn a_download_of_yt_dlp_keeps_its_details_and_not_its_cookies() {
     );
     assert_eq!(video["chapters"][1], json!({"title": "Latch", "start_ms": 6500}));
     assert!(!video.to_string().contains("hush"));
+    assert_eq!(video["files"].as_array().map(Vec::len), Some(1), "its JSON is not kept");
 }
 
 #[test]

@@ -146,8 +146,8 @@ fn the_tree_outlasts_renames_and_holds_equal_files_and_equal_names() {
     must(tools, "upload -r first --folder Trip");
 
     must(tools, "rename C0002 Sunset");
-    must(tools, "mv Sunset Elsewhere");
     must(tools, "folder rename Trip/PRIVATE/M4ROOT Trip/Monday");
+    must(tools, "mv Sunset Elsewhere");
     must(tools, "download --folder Trip --to out --as-uploaded");
     assert_same_tree(tools, "first", "out");
 

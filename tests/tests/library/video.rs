@@ -72,6 +72,8 @@ const LS_KEYS: &[&str] = &[
     "recorded_source",
     "recorded_guess",
     "backed_up",
+    "file_name",
+    "sha256",
 ];
 const NODE_KEYS: &[&str] = &[
     "id",

@@ -235,7 +235,7 @@ fn a_folder_gives_its_films_with_their_subtitles_and_posters() {
     tools
         .vsctl(&["upload", "-r", "folder"])
         .ok()
-        .says(&["2 uploaded, 2 kept as subtitles or posters, 1 other file skipped (1 hidden)"]);
+        .says(&["2 uploaded, 2 kept as subtitles or posters, 1 other file kept, 1 other file skipped (1 hidden)"]);
     assert_eq!(
         ["Alien", "Brazil"].map(|title| track_words(&tools.show(title))),
         ["h264 aac text poster", "h264 aac"]

@@ -96,6 +96,8 @@ fn upload_videos(admin: &Tools) {
             .expect("it is written");
     }
 
+    fs::write(shelf.join("Rain.thm"), "a preview").expect("it is written");
+
     // In this order, the new file is the last of each upload, and so is `@last`.
     let videos = [("Rain.mp4", "Film"), ("Short.mp4", "Trailer"), ("Clouds/S01E01.mp4", "Pilot")];
     for (number, (path, title)) in (1..).zip(videos) {
