@@ -484,7 +484,8 @@ mod tests {
                     folder series season episode year private position_ms watched audience \
                     week_views kind edition extra_of recorded_on about about_series peak_viewers \
                     favourites favourite watch_later marks \
-                    recorded_date recorded_precision recorded_source recorded_guess backed_up backups";
+                    recorded_date recorded_precision recorded_source recorded_guess backed_up backups \
+                    files";
         assert_keys(&VIDEO, &row, keys);
         let row = serde_json::to_value(row).unwrap();
         assert_eq!(row["redundancy"]["degraded"], 1);

@@ -33,7 +33,8 @@ async fn lists_are_filtered_sorted_and_paged() {
                     created_at tracks tags width height missing_ms last_viewed_at recorded_at \
                     folder series season episode year private position_ms watched week_views \
                     kind edition extra_of recorded_on owner favourites favourite \
-                    recorded_date recorded_precision recorded_source recorded_guess backed_up";
+                    recorded_date recorded_precision recorded_source recorded_guess backed_up \
+                    file_name sha256";
     assert_eq!(keys.join(" "), contract);
 
     let sorted = fake
