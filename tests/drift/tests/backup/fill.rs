@@ -96,7 +96,7 @@ fn upload_videos(admin: &Tools) {
             .expect("it is written");
     }
 
-    fs::write(shelf.join("Rain.thm"), "a preview").expect("it is written");
+    fs::write(shelf.join("Short.thm"), "a preview").expect("it is written");
 
     // In this order, the new file is the last of each upload, and so is `@last`.
     let videos = [("Rain.mp4", "Film"), ("Short.mp4", "Trailer"), ("Clouds/S01E01.mp4", "Pilot")];
