@@ -206,6 +206,7 @@ impl Commands {
             | Self::Clip(_)
             | Self::Session(session::SessionCommand::Resume(_)) => true,
             Self::Chunk(chunk::ChunkCommand::Verify(_)) | Self::Lab(_) | Self::Bench(_) => true,
+            Self::Disk(command) => command.is_long_running(),
             // These may wait for a person.
             Self::Mv(_)
             | Self::Playlist(

@@ -80,6 +80,12 @@ pub fn copies_on_nodes(nodes: usize) -> String {
     format!("{nodes} {}, on {}", if nodes == 1 { "copy" } else { "copies" }, counted(nodes, "node"))
 }
 
+/// How one machine keeps its videos: `2 copies, on 2 disks`.
+#[must_use]
+pub fn copies_on_disks(disks: u64) -> String {
+    if disks == 1 { "1 copy".to_owned() } else { format!("{disks} copies, on {disks} disks") }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

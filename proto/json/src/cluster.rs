@@ -65,6 +65,16 @@ fn member_rows(state: &v1::ClusterState) -> Vec<MemberRow> {
     state.members.iter().map(|member| MemberRow::new(member, state.leader)).collect()
 }
 
+/// Says what a video survives that is on so many disks of one machine.
+#[must_use]
+pub fn disk_survival(copies: u64) -> &'static str {
+    if copies > 1 {
+        "survives the loss of any one disk, but not of the machine"
+    } else {
+        "no redundancy: a disk failure can lose it"
+    }
+}
+
 /// Says how many more storage nodes may fail before a video is lost.
 #[must_use]
 pub fn survival(survivable_losses: u64, videos_at_risk: u64) -> String {

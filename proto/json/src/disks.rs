@@ -6,7 +6,7 @@ use vs_wire::v1::{self, DiskState};
 
 use crate::values::node_name;
 
-/// One chunk directory. An absent one has no id and no figures.
+/// One chunk directory. An absent one has no figures, and no id unless it was in use before.
 #[derive(Debug, Default, Serialize)]
 pub struct DiskRow {
     pub id: Option<String>,
@@ -38,7 +38,7 @@ fn row_of(node: &v1::NodeInfo, dir: &v1::DirReport) -> DiskRow {
     let open = Some(dir).filter(|dir| dir.state() != DiskState::Absent);
     let state = if node.status() == NodeState::Down { DiskState::Unspecified } else { dir.state() };
     DiskRow {
-        id: open.map(|dir| DirId(dir.id).to_string()),
+        id: (dir.id > 0).then(|| DirId(dir.id).to_string()),
         node: node_name(node.id),
         path: dir.path.clone(),
         disk: open.map(|dir| dir.disk.clone()),

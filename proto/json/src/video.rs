@@ -81,6 +81,8 @@ keyed_row! {
         file_name: String = video.file_name.clone(),
         /// Of the uploaded file.
         sha256: Option<String> = hash_text(&video.sha256),
+        /// On how many disks it is, if one machine stores the library.
+        disk_copies: Option<u32> = video.disk_copies,
     }
 }
 
@@ -286,6 +288,8 @@ row! {
         backups: Vec<String> = video.backups.clone(),
         /// For those who may change it: the first 1,000 files that it was uploaded as and with.
         files: Vec<KeptFileRow> = detail.files.iter().map(KeptFileRow::new).collect(),
+        /// On how many disks it is, if one machine stores the library.
+        disk_copies: Option<u32> = video.disk_copies,
     }
 }
 

@@ -23,6 +23,7 @@ pub mod v1 {
 mod backups;
 mod convert;
 mod dates;
+mod disks;
 mod findings;
 mod kept;
 mod library;
@@ -46,6 +47,7 @@ pub use crate::{
         leader_from_status, set_request_id, status_from_failure,
     },
 };
+pub use disks::{disk_copies, lone_storage_node};
 
 /// The compiled `.proto` files, for the reflection service.
 pub const FILE_DESCRIPTOR_SET: &[u8] = include_bytes!("generated/vs.v1.bin");
@@ -57,6 +59,10 @@ pub const MESSAGE_BYTES_MAX: usize = 16 << 20;
 /// Metadata of a call: the id of the cluster that it is meant for. Nodes of other clusters refuse
 /// it.
 pub const CLUSTER_KEY: &str = "vs-cluster";
+
+/// Metadata of a call that asks for the members of the cluster. Its response has under this key the id of the
+/// cluster and their addresses, separated by spaces.
+pub const MEMBERS_KEY: &str = "vs-members";
 
 /// Metadata of a call: the command version of the program that makes it. The service `Backup` needs the node's own.
 pub const VERSION_KEY: &str = "vs-version";

@@ -35,6 +35,8 @@ enum End {
     Refused(i32),
 }
 
+/// The exit code of a change of disks that names no node of the cluster.
+const AMBIGUOUS: i32 = 2;
 const UPLOAD: &str = "vsctl upload bunny.mp4";
 /// After a command with one of these words, the examples' video is uploaded again.
 const MAY_CHANGE_VIDEO: [&str; 9] =
@@ -68,6 +70,13 @@ const CASES: &[(&str, &str, End)] = &[
         "vsctl node token > join.token; cp join.token file",
         End::Succeeds,
     ),
+    ("vsd init --disk", "", End::Refused(5)),
+    ("vsctl disk add /mnt/b --node", "", End::Refused(5)),
+    ("vsctl disk add", "", End::Refused(AMBIGUOUS)),
+    ("vsctl disk mirror", "", End::Refused(AMBIGUOUS)),
+    ("vsctl disk replace", "", End::Refused(AMBIGUOUS)),
+    ("vsctl disk drain", "", End::Refused(AMBIGUOUS)),
+    ("vsctl disk rm", "", End::Refused(AMBIGUOUS)),
     ("vsd extract", "mkdir stopped && cp -r $DATA_DIR/chunks stopped", End::Succeeds),
     ("vsd fsck", STOPPED, End::Succeeds),
     ("vsd inspect superblock", "tar xzf $FIXTURE && cp n1/chunks/00000001.vsb file", End::Succeeds),

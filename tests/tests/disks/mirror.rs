@@ -19,22 +19,22 @@ use vs_tests::{
 
 use crate::recovery::support::{doctor_check, store};
 
-const ANY_DISK: &str = "survive the loss of any one disk";
+pub(super) const ANY_DISK: &str = "survive the loss of any one disk";
 
-fn await_status(tools: &Tools, words: &str) {
+pub(super) fn await_status(tools: &Tools, words: &str) {
     poll_none_slowly(|| {
         Vec::from_iter(Some(vsctl(tools, "status").out()).filter(|status| !status.contains(words)))
     });
 }
 
-fn await_disks(tools: &Tools, is_right: impl Fn(&[Value]) -> bool) -> Vec<Value> {
+pub(super) fn await_disks(tools: &Tools, is_right: impl Fn(&[Value]) -> bool) -> Vec<Value> {
     poll_slowly("the disks", || {
         Some(vsctl(tools, "disk ls -o jsonl").json_lines())
             .filter(|disks| !disks.is_empty() && is_right(disks))
     })
 }
 
-fn sum(disks: &[Value], key: &str) -> u64 {
+pub(super) fn sum(disks: &[Value], key: &str) -> u64 {
     disks.iter().filter_map(|disk| disk[key].as_u64()).sum()
 }
 
@@ -79,7 +79,7 @@ fn a_plain_library_becomes_a_mirror_that_changes_its_disks() {
     let named: Vec<_> =
         disks.iter().flat_map(|disk| tools.items(&["disk", "videos", text(&disk["id"])])).collect();
     assert_eq!(named.len(), 2, "each video depends on one disk: {named:?}");
-    await_status(&tools, "storage.copies = 2");
+    await_status(&tools, "vsctl disk mirror on");
     assert_eq!(http::get(node.addr(), "/healthz").map(|answer| answer.status), Some(200));
     vsctl(&tools, &format!("redundancy show {}", videos[0].id)).ok().says(&["on only 1 node"]);
 

@@ -74,6 +74,7 @@ const LS_KEYS: &[&str] = &[
     "backed_up",
     "file_name",
     "sha256",
+    "disk_copies",
 ];
 const NODE_KEYS: &[&str] = &[
     "id",

@@ -41,6 +41,7 @@ pub(super) enum Act {
     TakeOutOfTrash,
     BackUp,
     Snapshot,
+    ChangeDisks,
 }
 
 impl Owner {
@@ -58,6 +59,7 @@ impl Owner {
             (Act::Record, _) => self.record(),
             (Act::BackUp, _) => self.back_up(),
             (Act::Snapshot, _) => self.save_snapshot(),
+            (Act::ChangeDisks, _) => self.change_disks(),
             (_, None) => {}
             (Act::Duplicate, Some(id)) => self.duplicate(&id),
             (Act::Cut, Some(id)) => self.cut(&id),

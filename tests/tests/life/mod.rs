@@ -7,6 +7,7 @@
 mod acts;
 mod check;
 mod disasters;
+mod disk_changes;
 mod files;
 mod hints;
 mod histories;

@@ -27,7 +27,7 @@ const NEW_VIDEOS: [Act; 5] = [
     Record,
 ];
 /// What is listed twice is drawn twice as often.
-const OTHER_ACTS: [Act; 19] = [
+const OTHER_ACTS: [Act; 20] = [
     Duplicate,
     AddTrack,
     AddTrack,
@@ -47,6 +47,7 @@ const OTHER_ACTS: [Act; 19] = [
     TakeOutOfTrash,
     BackUp,
     Snapshot,
+    ChangeDisks,
 ];
 const DISASTERS: [Disaster; 9] = [
     LostMachines,
@@ -154,6 +155,15 @@ fn a_life_with_two_histories_loses_nothing() {
     steps.extend([ReturningDisk, Fork].map(Step::Disaster));
     let disks = Disks { count: 2, is_mirrored: true };
     take_steps(&mut Owner::new(Rng::seeded(seed), 1, disks), seed, steps);
+}
+
+/// In this life, the system disk dies after other disks have come and gone.
+#[test]
+fn a_life_with_changing_disks_loses_nothing() {
+    let seed = 2;
+    let mut steps = Vec::from([Upload(ClipKind::Plain), Keep, BackUp, ChangeDisks].map(Step::Act));
+    steps.push(Step::Disaster(LostSystemDisk));
+    take_steps(&mut Owner::new(Rng::seeded(seed), 1, Disks::ONE), seed, steps);
 }
 
 /// `VS_LIFE_SEEDS=7..8` chooses the seeds, and `VS_LIFE_MINUTES` ends the run earlier.

@@ -46,7 +46,10 @@ const LAYERS: &[(&str, &[&str])] = &[
     ),
     ("vsd/store/src", &["bench", "faults", "maintenance", "storage"]),
     ("vsd/meta/src", &["bench", "testing", "service", "raft", "sealing", "tls"]),
-    ("vsd/cluster/src", &["testing", "tier", "join", "disks", "repair", "gc", "journal", "host"]),
+    (
+        "vsd/cluster/src",
+        &["testing", "tier", "disk_changes", "join", "disks", "repair", "gc", "journal", "host"],
+    ),
     (
         "vsd/library/src",
         &[
@@ -73,6 +76,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "grpc",
             "operations",
             "erasure",
+            "disks",
             "doctor",
             "node",
             "backup",

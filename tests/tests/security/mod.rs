@@ -11,5 +11,6 @@ mod forms;
 mod links;
 mod local_users;
 mod location;
+mod members;
 mod plain_port;
 mod tls;

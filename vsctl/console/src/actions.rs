@@ -35,6 +35,10 @@ impl Permissions {
         !self.is_read_only && self.is_operator()
     }
 
+    pub(crate) fn may_change_disks(&self) -> bool {
+        !self.is_read_only && self.has_any_scope(&["admin"])
+    }
+
     pub(crate) fn may_inject_faults(&self) -> bool {
         self.is_playground && self.may_operate()
     }
@@ -49,6 +53,40 @@ impl Permissions {
     }
 }
 
+/// A change of one node's disks. A disk is named by its path.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum DiskChange {
+    Add { folder: String },
+    Replace { disk: String, folder: String },
+    Drain { disk: String },
+    Remove { disk: String },
+    Mirror { is_on: bool },
+}
+
+impl DiskChange {
+    /// Returns the subcommand of `vsctl disk`, and its operands.
+    fn words(&self) -> Vec<&str> {
+        match self {
+            Self::Add { folder } => vec!["add", folder],
+            Self::Replace { disk, folder } => vec!["replace", disk, folder],
+            Self::Drain { disk } => vec!["drain", disk],
+            Self::Remove { disk } => vec!["rm", disk],
+            Self::Mirror { is_on } => vec!["mirror", if *is_on { "on" } else { "off" }],
+        }
+    }
+
+    fn question(&self) -> &'static str {
+        match self {
+            Self::Add { .. } => "Add the disk?",
+            Self::Replace { .. } => "Replace the disk?",
+            Self::Drain { .. } => "Drain the disk?",
+            Self::Remove { .. } => "Remove the disk?",
+            Self::Mirror { is_on: true } => "Turn the mirror on?",
+            Self::Mirror { is_on: false } => "Turn the mirror off?",
+        }
+    }
+}
+
 /// A change that a command of `vsctl` makes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Operation {
@@ -59,6 +97,7 @@ pub enum Operation {
     RemoveLost(NodeId),
     MakeLeader(NodeId),
     Scrub(NodeId),
+    Disk(NodeId, DiskChange),
     Repair,
     PauseJob(JobId),
     ResumeJob(JobId),
@@ -81,6 +120,12 @@ impl Operation {
             Self::RemoveLost(node) => format!("node rm {node} --lost"),
             Self::MakeLeader(node) => format!("cluster transfer {node}"),
             Self::Scrub(node) => format!("scrub start --node {node}"),
+            Self::Disk(node, change) => {
+                let node = node.to_string();
+                let words =
+                    [vec!["disk"], change.words(), vec!["--node", &node, "--no-wait"]].concat();
+                return words.into_iter().map(str::to_owned).collect();
+            }
             Self::Repair => "repair start".to_owned(),
             Self::PauseJob(job) => format!("job pause {job}"),
             Self::ResumeJob(job) => format!("job resume {job}"),
@@ -101,6 +146,7 @@ impl Operation {
             Self::RemoveLost(node) => format!("Remove {node} as lost?"),
             Self::MakeLeader(node) => format!("Make {node} the leader?"),
             Self::Scrub(node) => format!("Scrub {node}?"),
+            Self::Disk(_, change) => change.question().to_owned(),
             Self::Repair => "Start a repair?".to_owned(),
             Self::PauseJob(job) => format!("Pause {job}?"),
             Self::ResumeJob(job) => format!("Resume {job}?"),
@@ -166,6 +212,11 @@ pub(crate) enum Intent {
     ShowLog(NodeId),
     Play(String),
     ChooseRedundancy(String),
+    /// Asks for the folder of a new disk, which may replace one.
+    NameFolder {
+        node: NodeId,
+        replaced: Option<String>,
+    },
 }
 
 /// A key that works now.
@@ -191,11 +242,16 @@ pub(crate) fn offers(
     permissions: &Permissions,
 ) -> Vec<Offer> {
     let mut offers = match item {
-        Some(Item::Node(node) | Item::Disk { node, .. }) => {
-            let is_disk = matches!(item, Some(Item::Disk { .. }));
-            data.node(*node)
-                .map(|info| node_offers(info, is_disk, data, permissions))
-                .unwrap_or_default()
+        Some(Item::Node(node)) => data
+            .node(*node)
+            .map(|info| node_offers(info, false, data, permissions))
+            .unwrap_or_default(),
+        Some(Item::Disk { node, path }) => {
+            let of_both = |info| {
+                [disk_offers(info, path, permissions), node_offers(info, true, data, permissions)]
+                    .concat()
+            };
+            data.node(*node).map(of_both).unwrap_or_default()
         }
         Some(Item::Job(job)) if permissions.may_operate() => {
             data.job(*job).map(job_offers).unwrap_or_default()
@@ -269,6 +325,37 @@ fn node_offers(
     }
     if status.is_up() && info.has_role("storage") {
         offers.push(operation('s', "scrub", Operation::Scrub(node)));
+    }
+    offers
+}
+
+fn disk_offers(info: &v1::NodeInfo, path: &str, permissions: &Permissions) -> Vec<Offer> {
+    let disks = info.report.as_ref().and_then(|report| report.disks.as_ref());
+    let Some(disks) =
+        disks.filter(|_disks| permissions.may_change_disks() && info.status().is_up())
+    else {
+        return Vec::new();
+    };
+
+    let node = NodeId(info.id);
+    let is_mirror = disks.copies == Some(2);
+    let change = |key, label, change| operation(key, label, Operation::Disk(node, change));
+    let mut offers = vec![
+        Offer { key: 'a', label: "add", intent: Intent::NameFolder { node, replaced: None } },
+        Offer {
+            key: 'r',
+            label: "replace",
+            intent: Intent::NameFolder { node, replaced: Some(path.to_owned()) },
+        },
+    ];
+    if disks.dirs.len() > 1 {
+        offers.push(change(
+            'm',
+            if is_mirror { "mirror off" } else { "mirror" },
+            DiskChange::Mirror { is_on: !is_mirror },
+        ));
+        offers.push(change('d', "drain", DiskChange::Drain { disk: path.to_owned() }));
+        offers.push(change('x', "remove", DiskChange::Remove { disk: path.to_owned() }));
     }
     offers
 }

@@ -4,7 +4,7 @@ use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent,
 use ratatui::layout::Position;
 
 use crate::{
-    actions::{Action, Intent, Operation, schemes},
+    actions::{Action, DiskChange, Intent, Operation, schemes},
     console::Console,
     layout::{tab_titles, text_area},
     pane::{Item, Pane},
@@ -13,6 +13,7 @@ use crate::{
 
 const PAGE_ROWS: isize = 10;
 const WHEEL_ROWS: isize = 3;
+const PATH_BYTES_MAX: usize = 4_096;
 
 /// What the console asks its caller to do.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -190,6 +191,9 @@ impl Console {
             Intent::Act(action) => return Some(self.begin(action)),
             Intent::Play(video) => return Some(Effect::Play(video)),
             Intent::ShowLog(node) => self.view.open(PageKind::Log(node)),
+            Intent::NameFolder { node, replaced } => {
+                self.view.dialog = Some(Dialog::Folder { node, replaced, typed: String::new() });
+            }
             Intent::ChooseRedundancy(video) => {
                 self.view.dialog =
                     Some(Dialog::Schemes { video, schemes: schemes(&self.data), selected: 0 });
@@ -227,6 +231,22 @@ impl Console {
 
         match self.view.dialog.as_mut()? {
             Dialog::Help => self.view.dialog = None,
+            Dialog::Folder { node, replaced, typed } => match key {
+                KeyCode::Char(char) if typed.len() < PATH_BYTES_MAX => typed.push(char),
+                KeyCode::Backspace => drop(typed.pop()),
+                KeyCode::Esc => self.view.dialog = None,
+                // Anything but a full path could be taken for a flag.
+                KeyCode::Enter if typed.starts_with('/') => {
+                    let folder = typed.clone();
+                    let change = match replaced.clone() {
+                        Some(disk) => DiskChange::Replace { disk, folder },
+                        None => DiskChange::Add { folder },
+                    };
+                    let operation = Operation::Disk(*node, change);
+                    return Some(self.begin(Action::Operation(operation)));
+                }
+                _ => {}
+            },
             _ if closes => self.view.dialog = None,
             Dialog::Schemes { video, schemes, selected } => {
                 *selected = selected.saturating_add_signed(rows).min(schemes.len() - 1);

@@ -6,38 +6,38 @@ use vs_core::id::{JobId, NodeId};
 pub(crate) enum Pane {
     Nodes,
     Consensus,
+    Disks,
     Jobs,
+    Watching,
     Videos,
     Events,
-    Watching,
     Activity,
-    Disks,
     Problems,
 }
 
 impl Pane {
-    /// In the order of their number keys, from 1.
+    /// In the order of their number keys, from 1, which is the order in which a large screen is read.
     pub(crate) const ALL: [Self; 9] = [
         Self::Nodes,
         Self::Consensus,
+        Self::Disks,
         Self::Jobs,
+        Self::Watching,
         Self::Videos,
         Self::Events,
-        Self::Watching,
         Self::Activity,
-        Self::Disks,
         Self::Problems,
     ];
 
     /// The panes that share one box on a small screen.
     pub(crate) const TABS: [Self; 7] = [
         Self::Consensus,
+        Self::Disks,
         Self::Jobs,
+        Self::Watching,
         Self::Videos,
         Self::Events,
-        Self::Watching,
         Self::Activity,
-        Self::Disks,
     ];
 
     /// The position in [`Self::ALL`].

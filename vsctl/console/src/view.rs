@@ -58,6 +58,12 @@ pub(crate) enum Dialog {
         schemes: Vec<String>,
         selected: usize,
     },
+    /// The folder of a new disk, as far as it is typed.
+    Folder {
+        node: NodeId,
+        replaced: Option<String>,
+        typed: String,
+    },
     Action {
         action: Action,
         stage: Stage,

@@ -11,6 +11,7 @@ use vs_core::{
     text::counted,
     unit::{format_hms, format_position},
 };
+use vs_json::cluster::{disk_survival, survival};
 use vs_json::{values::non_empty, video::VideoDetailRow};
 use vs_library::dates::date::DateSource;
 use vs_wire::v1;
@@ -271,7 +272,7 @@ fn render_text(video: &Value, style: &Style) -> String {
     }
 
     if video["redundancy"].is_object() {
-        lines.extend(redundancy_lines(&video["redundancy"]));
+        lines.extend(redundancy_lines(&video["redundancy"], video["disk_copies"].as_u64()));
     }
     lines.push(format!("  backups     {}", backups_text(video)));
     if video["source"].is_object() {
@@ -304,7 +305,7 @@ fn backups_text(video: &Value) -> String {
     }
 }
 
-fn redundancy_lines(redundancy: &Value) -> Vec<String> {
+fn redundancy_lines(redundancy: &Value, disk_copies: Option<u64>) -> Vec<String> {
     let healthy = number(redundancy, "healthy");
     let degraded = number(redundancy, "degraded");
     let missing = number(redundancy, "missing");
@@ -323,7 +324,9 @@ fn redundancy_lines(redundancy: &Value) -> Vec<String> {
     if missing == 0
         && let Some(losses) = redundancy["survivable_losses"].as_u64()
     {
-        lines.push(format!("              {}", vs_json::cluster::survival(losses, 0)));
+        let survival = disk_copies
+            .map_or_else(|| survival(losses, 0), |copies| disk_survival(copies).to_owned());
+        lines.push(format!("              {survival}"));
     }
     if redundancy["note"].is_string() {
         lines.push(format!("              {}", text(redundancy, "note")));
@@ -485,7 +488,7 @@ mod tests {
                     week_views kind edition extra_of recorded_on about about_series peak_viewers \
                     favourites favourite watch_later marks \
                     recorded_date recorded_precision recorded_source recorded_guess backed_up backups \
-                    files";
+                    files disk_copies";
         assert_keys(&VIDEO, &row, keys);
         let row = serde_json::to_value(row).unwrap();
         assert_eq!(row["redundancy"]["degraded"], 1);

@@ -108,6 +108,8 @@ row! {
         given_up_bytes: u64 = sum(status, given_up_bytes),
         /// Chunks that no video lists, while a move or a job is unfinished, or a node cannot delete.
         extra_bytes: u64 = if space.is_unsettled { surplus_bytes(status).unwrap_or(0) } else { 0 },
+        /// How much more video fits, with the copies that a new one gets.
+        room_bytes: Option<u64> = space.room_bytes,
     }
 }
 
@@ -207,11 +209,18 @@ pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
         format!(
             "on disk   {used} = {chunks} chunks{mirror} + {metadata} metadata + {reserves} reserves"
         ),
-        format!(
-            "free      {} for chunks, of {} total",
-            size("available_bytes"),
-            size("disk_bytes")
-        ),
+        match row["room_bytes"].as_u64() {
+            Some(_) => format!(
+                "free      {} more video fits, on {} of disks",
+                size("room_bytes"),
+                size("disk_bytes")
+            ),
+            None => format!(
+                "free      {} for chunks, of {} total",
+                size("available_bytes"),
+                size("disk_bytes")
+            ),
+        },
     ];
 
     lines.extend(survival_line(row));

@@ -61,7 +61,7 @@ pub(super) const SYNONYMS: &[(&str, &str)] = &[
     ("config get-contexts|config current-context", "vsctl context ls"),
     ("config use-context", "vsctl context use NAME"),
     ("top nodes|top node", "vsctl top"),
-    ("mirror|raid", "vsctl disk ls"),
+    ("mirror|raid", "vsctl disk mirror on"),
     ("paxos|chunkpaxos", "vsctl lab consensus"),
     ("score|scores|latency|bandwidth", "vsplay ID --dashboard"),
     ("heal|fix", "vsctl doctor"),

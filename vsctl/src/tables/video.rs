@@ -154,11 +154,11 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
                     folder,series,season,episode,year,private,position_ms,watched,week_views,\
                     kind,edition,extra_of,recorded_on,owner,favourites,favourite,\
                     recorded_date,recorded_precision,recorded_source,recorded_guess,backed_up,\
-                    file_name,sha256\n";
+                    file_name,sha256,disk_copies\n";
         let csv = format!(
             "{keys}{id},\"名前 \\u{{1b}}[31m\\n\"\"q\"\", $x \
              \\u{{202e}}\",processing,596000,12,,1503238553,4509715659,2023-11-14T22:13:20Z,3,\
-             {{}},,,0,,,,,,,,false,0,false,0,clip,,,,,0,false,,,,false,false,,\n"
+             {{}},,,0,,,,,,,,false,0,false,0,clip,,,,,0,false,,,,false,false,,,\n"
         );
         assert_eq!(shown(OutputFormat::Csv), csv);
         let jsonl = format!(
@@ -172,7 +172,8 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
              \"extra_of\":null,\"recorded_on\":null,\"owner\":null,\"favourites\":0,\
              \"favourite\":false,\
              \"recorded_date\":null,\"recorded_precision\":null,\"recorded_source\":null,\
-             \"recorded_guess\":false,\"backed_up\":false,\"file_name\":\"\",\"sha256\":null}}\n"
+             \"recorded_guess\":false,\"backed_up\":false,\"file_name\":\"\",\"sha256\":null,\
+             \"disk_copies\":null}}\n"
         );
         assert_eq!(shown(OutputFormat::Jsonl), jsonl);
         let yaml = format!(
@@ -185,7 +186,7 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
              kind: clip\n  edition: null\n  extra_of: null\n  recorded_on: null\n  \
              owner: null\n  favourites: 0\n  favourite: false\n  \
              recorded_date: null\n  recorded_precision: null\n  recorded_source: null\n  \
-             recorded_guess: false\n  backed_up: false\n  file_name: \"\"\n  sha256: null\n\
+             recorded_guess: false\n  backed_up: false\n  file_name: \"\"\n  sha256: null\n  disk_copies: null\n\
              next: null\n"
         );
         assert_eq!(shown(OutputFormat::Yaml), yaml);

@@ -5,6 +5,7 @@
 //! checks look at every part of a [`node::Node`], so that list of its parts is here too.
 
 pub mod backup;
+mod disks;
 pub mod doctor;
 pub mod erasure;
 pub mod grpc;

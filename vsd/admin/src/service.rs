@@ -8,8 +8,8 @@ use std::{
 use tokio::sync::watch;
 use vs_core::{id::NodeId, sync::lock};
 use vsd_cluster::{
-    disks::keeper::DiskKeeper, journal::given_up::keeper::GivenUpKeeper,
-    repair::service::RepairService,
+    disk_changes::manager::DiskManager, disks::keeper::DiskKeeper,
+    journal::given_up::keeper::GivenUpKeeper, repair::service::RepairService,
 };
 use vsd_library::{Library, videos::unstored_chunks::UnstoredChunks};
 use vsd_meta::Meta;
@@ -26,6 +26,7 @@ pub struct AdminService {
     pub meta: Meta,
     pub store: Arc<ChunkStore>,
     pub disks: Arc<DiskKeeper>,
+    pub disk_manager: Arc<DiskManager>,
     pub given_up: Arc<GivenUpKeeper>,
     pub failed_checks: FailedChecks,
     pub maintenance: MaintenanceService,

@@ -2,6 +2,7 @@
 //!
 //! [`DaemonHost`] gives the pure code that decides those things its clock, disks and network.
 
+pub mod disk_changes;
 pub mod disks;
 pub mod gc;
 pub mod host;

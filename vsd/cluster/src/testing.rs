@@ -22,6 +22,7 @@ use vsd_core_state::{
 };
 use vsd_meta::testing::{TempMeta, propose_accepted};
 use vsd_store::storage::{
+    dir_set::Arrangement,
     directory::{DirLimits, Directory},
     disk::RealDisk,
     http::{self, AssetLookup},
@@ -108,8 +109,11 @@ fn open_store(config: &Config) -> ChunkStore {
     let engine = EngineConfig::new(DirId(1), [1; 32]);
     let limits = DirLimits::new(config.storage.warn_percent);
     let directory = Directory::open(RealDisk::new(&path, None), &path, engine, limits);
-    ChunkStore::new(vec![directory.expect("an empty folder is opened")], vec![])
-        .expect("its threads start")
+    ChunkStore::new(
+        Arrangement::separate(vec![directory.expect("an empty folder is opened")]),
+        None,
+    )
+    .expect("its threads start")
 }
 
 #[derive(Debug)]

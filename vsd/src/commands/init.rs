@@ -13,6 +13,7 @@ use vs_core::{
 use vsd_access::local_users::note_creator;
 use vsd_admin::status::disk_copies::mirror_advice;
 use vsd_base::{config::Config, system::print};
+use vsd_cluster::disk_changes::new_dir::NewDir;
 use vsd_cluster::join::{
     data_dir::{self, DataDir, InitMode, NodeIdentity},
     first_start::{StartMode, open_data_dir, owner_of_chunks},
@@ -26,6 +27,7 @@ use vsd_store::storage::{disk::ReadOnlyDisk, topology::Topology};
 use super::{
     config_flags::ConfigFlags,
     file_owner::{FileOwner, check_access},
+    first_disks::DiskArgs,
     new_chunk_dirs::NewChunkDirs,
 };
 
@@ -44,6 +46,8 @@ pub(crate) struct InitArgs {
     #[arg(long, value_name = "NAME")]
     user: Option<String>,
     #[command(flatten)]
+    disks: DiskArgs,
+    #[command(flatten)]
     flags: ConfigFlags,
 }
 
@@ -59,8 +63,9 @@ pub(crate) struct RejoinArgs {
 /// Runs `vsd init`: prepares the data directory for a new library, or joins a cluster with it.
 #[tokio::main(flavor = "current_thread")]
 pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
-    let config = args.flags.load()?;
-    check_access(&config.node.data_dir)?;
+    let loaded = args.flags.load()?;
+    check_access(&loaded.node.data_dir)?;
+    let config = args.disks.apply_to(loaded.clone())?;
     let owner = match &args.user {
         Some(name) => FileOwner::named(&config, name)?,
         None => FileOwner::of_data_dir(&config),
@@ -79,6 +84,11 @@ pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
             return Err(Failure::new(ErrorCode::Conflict, what)
                 .hint("start it with `vsd start`, or specify an empty directory"));
         }
+        if config.storage != loaded.storage {
+            return Err(Failure::new(ErrorCode::Conflict, what)
+                .because("it has other disks; nothing was changed")
+                .hint("start it, and change them with `vsctl disk add DIR` and `vsctl disk mirror on`"));
+        }
         return report(&what, owner.is_some());
     }
 
@@ -87,11 +97,19 @@ pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
     } else {
         StartMode::Join(args.join.clone())
     };
-    let new_dirs = NewChunkDirs::plan(&config)?;
+    let disks = args.disks.confirm()?;
+    let new_dirs =
+        if disks.is_empty() { NewChunkDirs::plan(&config)? } else { NewChunkDirs::default() };
+    disks.iter().try_for_each(NewDir::create)?;
     let (cluster, node) = create_node(&config, &mode).await?;
     new_dirs.create()?;
 
     let mut done = format!("✓ {} is {node} of cluster {}", root.display(), cluster.short());
+    if !disks.is_empty() {
+        let paths = Vec::from_iter(disks.iter().map(|dir| dir.path.display().to_string()));
+        let how = if config.storage.copies == 2 { "twice, on different disks" } else { "once" };
+        done += &format!("\n  it keeps each video {how}, in {}", paths.join(", "));
+    }
     if args.join.is_empty()
         && let Some(advice) = suggest_mirror(&config)
     {
@@ -110,6 +128,9 @@ pub(super) async fn create_node(
     let members = mode.members();
 
     let mut data = open_data_dir(config, mode, marker.as_ref()).await?;
+    if config.has_recorded_dirs() {
+        config.disks.record.write(&config.node.data_dir)?;
+    }
     admitted_in_time(members, join_cluster(&mut data, config, members)).await?;
     setup::remember(config)?;
     note_creator(&config.node.data_dir).map_err(|error| {
@@ -130,7 +151,7 @@ fn suggest_mirror(config: &Config) -> Option<String> {
 
     let mut rooms = BTreeMap::new();
     for (dir, place) in dirs.iter().zip(topology.places) {
-        if !place.is_identified {
+        if !place.devices.is_identified {
             return None;
         }
         let space = ReadOnlyDisk::new(dir).space().ok()?;

@@ -5,7 +5,7 @@ use std::{path::Path, time::Duration};
 use tokio::time::{Instant, sleep};
 use vs_core::error::{ErrorCode, Failure};
 use vsd_admin::upgrade::migration;
-use vsd_cluster::join::chunk_dirs::NodeRegistration;
+use vsd_cluster::join::registration::NodeRegistration;
 use vsd_meta::Meta;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);

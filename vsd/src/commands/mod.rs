@@ -6,6 +6,7 @@ pub(crate) mod background;
 pub(crate) mod config_flags;
 pub(crate) mod extract;
 mod file_owner;
+mod first_disks;
 pub(crate) mod fsck;
 pub(crate) mod healthcheck;
 pub(crate) mod init;

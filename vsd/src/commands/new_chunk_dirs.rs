@@ -4,9 +4,7 @@
 //! the system's disk only with the user's consent.
 
 use std::{
-    fs,
     io::{self, IsTerminal},
-    os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
 };
 
@@ -18,6 +16,7 @@ use vsd_base::{
     config::Config,
     files::{create_dir_synced, data_dir_error},
 };
+use vsd_cluster::disk_changes::new_dir::is_on_system_disk;
 
 /// The directories of `storage.dirs` that do not exist.
 #[derive(Debug, Default)]
@@ -67,15 +66,8 @@ impl NewChunkDirs {
     }
 }
 
-/// Whether a folder is on the file system of `/` or of the user's home, as an unused mount point is.
-fn is_on_system_disk(folder: &Path) -> bool {
-    let device = |path: &Path| fs::metadata(path).ok().map(|metadata| metadata.dev());
-    let system = [Some(PathBuf::from("/")), std::env::home_dir()];
-    system.iter().flatten().any(|path| device(path) == device(folder))
-}
-
 #[allow(clippy::print_stderr, reason = "a question for the user")]
-fn confirm_system_disk(dir: &Path) -> Result<(), Failure> {
+pub(super) fn confirm_system_disk(dir: &Path) -> Result<(), Failure> {
     eprint!(
         "{} would be on the system's disk; its own may not be mounted. Create it? [y/N] ",
         dir.display()

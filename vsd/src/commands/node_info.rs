@@ -45,9 +45,7 @@ pub(super) fn local_node_info(
     let is_worker = config.node.roles.contains(&Role::Worker);
     let whisper = Whisper::new(config);
     let store = store.clone();
-    let folders = config.chunk_dirs().into_iter().chain([config.node.data_dir.clone()]);
-    let file_systems: Vec<_> =
-        folders.flat_map(|folder| FailureDomains::of(&folder).names()).collect();
+    let data_dir_names = FailureDomains::of(&config.node.data_dir).names();
     let reserve = reserve.clone();
     let started = Instant::now();
 
@@ -81,7 +79,8 @@ pub(super) fn local_node_info(
             disks: Some(disks),
             given_up: given_up.report(),
             unusable_dirs: store
-                .unusable_dirs()
+                .dirs()
+                .unusable()
                 .iter()
                 .map(|dir| dir.path.display().to_string())
                 .collect(),
@@ -95,7 +94,13 @@ pub(super) fn local_node_info(
             transcribes: is_worker && whisper.is_installed(),
             rtmp_server: presence.rtmp_server(),
             viewers: presence.viewers(),
-            file_systems: file_systems.clone(),
+            file_systems: store
+                .dirs()
+                .iter()
+                .flat_map(|dir| dir.file_systems())
+                .chain(&data_dir_names)
+                .cloned()
+                .collect(),
             ..v1::NodeReport::default()
         };
         v1::NodeInfo {

@@ -1,7 +1,7 @@
 //! `vsd serve`: one node from start to stop. What a role needs is started before it, and stopped
 //! after it.
 
-use std::{net::SocketAddr, path::Path, sync::Arc, time::Duration};
+use std::{net::SocketAddr, sync::Arc, time::Duration};
 
 use tokio::{
     net::TcpListener,
@@ -26,11 +26,12 @@ use vsd_base::{
 };
 use vsd_cluster::{
     DaemonHost,
+    disk_changes::manager::{DiskManager, DiskParts},
     disks::keeper::DiskKeeper,
     gc::collector::GarbageCollector,
     host::buckets::Buckets,
     join::{
-        chunk_dirs::{NodeRegistration, open_storage_dirs},
+        chunk_dirs::{OpenDisk, open_storage_dirs},
         data_dir::{DataDir, NodeStage},
         ephemeral,
         first_start::{StartMode, open_data_dir},
@@ -318,27 +319,20 @@ impl RunningNode {
 
         let id = data.identity.node;
         let NodeKeys { storage: keys, journaled } = keys;
-        let open_disk = |path: &Path, lock| match faults {
-            Some(faults) => open_faulty(path, Some(lock), faults.clone()),
-            None => RealDisk::new(path, Some(lock)),
-        };
-        let (store, mut registration) =
-            open_storage_dirs(config, data, meta, &keys, &open_disk).await?;
-        absent_dirs::record(&data.meta(), meta, &store)?;
-        wait_until_migrated(meta, &config.node.data_dir, &mut registration).await?;
-        switch::secure_if_exposed(config, meta).await?;
-        let store = Arc::new(store);
-        let given_up = GivenUpKeeper::open(meta.clone(), store.clone(), keys.clone(), &data.meta());
+        let disks = start_disks(config, data, meta, &keys, faults).await?;
+        let store = disks.store.clone();
+        let given_up = disks.given_up.clone();
+        let maintenance = disks.maintenance.clone();
         let journal = JournalKeeper::start(
             config,
             meta.clone(),
             store.clone(),
             keys.clone(),
             journaled,
-            &given_up,
+            given_up.clone(),
         );
         let reporters = Reporters {
-            disks: DiskKeeper::new(meta.clone(), store.clone(), config.storage.clone()),
+            disks: disks.keeper.clone(),
             given_up: given_up.clone(),
             presence: Arc::default(),
             failed_checks: FailedChecks::default(),
@@ -357,11 +351,7 @@ impl RunningNode {
         let key = keys.current().cloned();
         let options = uploader_options(config, data, &store, host.clone(), keys);
         let uploader = Uploader::start(options, meta.clone()).await?;
-        let maintenance = MaintenanceService::start(
-            id,
-            store.dirs_shared(),
-            maintenance_config(&config.storage),
-        )?;
+        let disk_manager = DiskManager::new(config.clone(), disks);
 
         // Repair has a host of its own, so that the metrics count what it sends apart from uploads.
         let chunks = new_client();
@@ -378,6 +368,7 @@ impl RunningNode {
             meta: meta.clone(),
             store: store.clone(),
             maintenance: maintenance.clone(),
+            disk_manager: disk_manager.clone(),
             uploader: uploader.clone(),
             shutdown: closed,
             host,
@@ -400,7 +391,7 @@ impl RunningNode {
         let routers =
             routers(&config, node.clone(), gate.logins.clone(), upgrade, counters, faults)?;
 
-        let fault_reporter = FaultReporter::start(meta.clone(), store.clone(), registration);
+        let fault_reporter = FaultReporter::start(disk_manager);
         let running = Self {
             store,
             maintenance,
@@ -446,7 +437,7 @@ impl RunningNode {
         let maintenance = self.maintenance;
         let store = self.store;
         let shutdown =
-            tokio::task::spawn_blocking(move || close_storage(maintenance.workers(), &store));
+            tokio::task::spawn_blocking(move || close_storage(&maintenance.workers(), &store));
         if tokio::time::timeout(CLOSE_TIMEOUT, shutdown).await.is_err() {
             tracing::warn!(
                 "a disk is not responding; acknowledged data is safe, but the next start will be \
@@ -460,6 +451,42 @@ impl RunningNode {
             tracing::warn!("the metadata did not close in time; acknowledged changes are safe");
         }
     }
+}
+
+/// Opens the chunk directories, and starts what looks after them.
+async fn start_disks(
+    config: &Config,
+    data: &DataDir,
+    meta: &Meta,
+    keys: &KeyRing,
+    faults: Option<&Arc<FaultInjector>>,
+) -> Result<DiskParts, Failure> {
+    let faults = faults.cloned();
+    let open_disk: Box<OpenDisk> = Box::new(move |path, lock| match &faults {
+        Some(faults) => open_faulty(path, Some(lock), faults.clone()),
+        None => RealDisk::new(path, Some(lock)),
+    });
+    let (store, mut registration) = open_storage_dirs(config, meta, keys, &*open_disk).await?;
+    absent_dirs::record(&data.meta(), meta, &store.dirs())?;
+    wait_until_migrated(meta, &config.node.data_dir, &mut registration).await?;
+    switch::secure_if_exposed(config, meta).await?;
+
+    let store = Arc::new(store);
+    Ok(DiskParts {
+        meta: meta.clone(),
+        meta_dir: data.meta(),
+        keys: keys.clone(),
+        open_disk,
+        given_up: GivenUpKeeper::open(meta.clone(), store.clone(), keys.clone(), &data.meta()),
+        keeper: DiskKeeper::new(meta.clone(), store.clone()),
+        maintenance: MaintenanceService::start(
+            meta.node(),
+            &store.dirs(),
+            maintenance_config(&config.storage),
+        )?,
+        registration: registration.into(),
+        store,
+    })
 }
 
 /// Starts the tasks that need no orderly stop.
@@ -478,6 +505,7 @@ fn spawn_background(
         tokio::spawn(node.admin.disks.clone().keep_counting()),
         tokio::spawn(node.admin.disks.clone().keep_reconciling()),
         tokio::spawn(node.admin.disks.clone().keep_searching_damage()),
+        tokio::spawn(node.admin.disk_manager.clone().keep_watching()),
         tokio::spawn(node.admin.given_up.clone().keep_counting()),
         tokio::spawn(node.admin.clone().keep_comparing_replicas()),
         tokio::spawn(discovery::keep_answering(config.clone(), meta.clone())),
@@ -492,11 +520,7 @@ fn spawn_background(
         tokio::spawn(node.tiers.clone().keep_checking_versions()),
         tokio::spawn(node.backups.clone().keep_backing_up(config.clone())),
         tokio::spawn(node.reader.tiers.clone().keep_cache_current()),
-        tokio::spawn(sorting::keep_sorting(
-            node.store.clone(),
-            config.clone(),
-            meta.timing().disk_sorting,
-        )),
+        tokio::spawn(sorting::keep_sorting(node.store.clone(), meta.timing().disk_sorting)),
         // This builds the catalog before somebody waits for it.
         tokio::spawn(async move { drop(meta.catalog().await) }),
         tokio::spawn(node.library.positions.clone().run()),
@@ -555,8 +579,8 @@ fn uploader_options(
 
 /// Stops maintenance and seals what is being written. Each directory has a thread, so that none
 /// waits for another's disk.
-fn close_storage(workers: &[MaintenanceWorker], store: &ChunkStore) {
-    workers.iter().for_each(MaintenanceWorker::request_stop);
+fn close_storage(workers: &[Arc<MaintenanceWorker>], store: &ChunkStore) {
+    workers.iter().for_each(|worker| worker.request_stop());
     std::thread::scope(|scope| {
         for worker in workers {
             scope.spawn(|| worker.shutdown());
@@ -639,11 +663,10 @@ struct FaultReporter {
 }
 
 impl FaultReporter {
-    fn start(meta: Meta, store: Arc<ChunkStore>, registration: NodeRegistration) -> Self {
+    fn start(disks: Arc<DiskManager>) -> Self {
         let (send_last_report, last_report) = watch::channel(false);
         let restart_needed = Arc::new(Notify::new());
-        let reporting =
-            report_failed_fsyncs(meta, store, registration, last_report, restart_needed.clone());
+        let reporting = report_failed_fsyncs(disks, last_report, restart_needed.clone());
         Self { task: tokio::spawn(reporting), send_last_report, restart_needed }
     }
 
@@ -657,9 +680,7 @@ impl FaultReporter {
 /// Reports failed syncs: the cluster remembers them, so that a directory does not look healthy
 /// again after a restart.
 async fn report_failed_fsyncs(
-    meta: Meta,
-    store: Arc<ChunkStore>,
-    mut registration: NodeRegistration,
+    disks: Arc<DiskManager>,
     mut last_report: watch::Receiver<bool>,
     restart_needed: Arc<Notify>,
 ) {
@@ -667,7 +688,7 @@ async fn report_failed_fsyncs(
     while !is_last {
         is_last =
             tokio::time::timeout(REPORT_INTERVAL, last_report.wait_for(|last| *last)).await.is_ok();
-        match registration.report_changes(&meta, store.failed_fsyncs()).await {
+        match disks.report_faults().await {
             Ok(true) => {}
             Ok(false) => restart_needed.notify_one(),
             Err(failure) if failure.code.is_retryable() => {

@@ -7,6 +7,7 @@ use vs_client::connect::chunk::ChunkClient;
 use vs_core::error::Failure;
 use vsd_admin::{backup::nightly::BackupScheduler, node::Node, service::AdminService};
 use vsd_base::{config::Config, system::wall_ms};
+use vsd_cluster::disk_changes::manager::DiskManager;
 use vsd_cluster::{
     DaemonHost,
     repair::{executor::RepairerHandle, service::RepairService},
@@ -35,6 +36,7 @@ pub(super) struct Parts {
     pub(super) meta: Meta,
     pub(super) store: Arc<ChunkStore>,
     pub(super) maintenance: MaintenanceService,
+    pub(super) disk_manager: Arc<DiskManager>,
     pub(super) host: Arc<DaemonHost>,
     /// Reads chunks from other nodes.
     pub(super) chunks: ChunkClient,
@@ -57,6 +59,7 @@ pub(super) fn start_services(
         store,
         reporters: Reporters { disks, given_up, presence, failed_checks, local_users },
         maintenance,
+        disk_manager,
         host,
         chunks,
         key,
@@ -89,6 +92,7 @@ pub(super) fn start_services(
         store: store.clone(),
         maintenance,
         disks,
+        disk_manager,
         given_up,
         failed_checks,
         repair: RepairService { meta: meta.clone(), node: id, repairer },

@@ -17,8 +17,9 @@ use axum::{
 use ipnet::IpNet;
 use tokio::{net::TcpStream, task::spawn_blocking};
 use tower::ServiceExt;
+use vs_client::connect::members::Members;
 use vs_core::error::{ErrorCode, Failure};
-use vs_wire::{failure_from_status, status_from_failure};
+use vs_wire::{MEMBERS_KEY, failure_from_status, status_from_failure};
 use vsd_access::{local_users::Stranger, logins::Logins};
 use vsd_base::{
     call::Call,
@@ -183,8 +184,13 @@ impl Gate {
         }
 
         let refusal = admitted.as_ref().err().map(|failure| failure.code);
+        let asks_for_members =
+            is_grpc && admitted.is_ok() && request.headers().contains_key(MEMBERS_KEY);
         let routed = self.route(connection.port, admitted, request, is_grpc);
         let mut response = span.clone().around(routed).await;
+        if asks_for_members && (self.meta.tls().is_open() || !call.caller.is_guest()) {
+            self.name_members(&mut response);
+        }
         if DAV.contains(&pass.route) {
             dav::ask_for_password(&mut response);
         }
@@ -213,6 +219,18 @@ impl Gate {
             response = response.map(|body| metered(body, &pass));
         }
         traced::conclude(span, response, error, outcome)
+    }
+
+    /// Tells a client where else it can reach this cluster.
+    fn name_members(&self, response: &mut Response) {
+        let Ok(mut nodes) = self.meta.local().view().all_nodes() else { return };
+        nodes.retain(|node| !node.removed && !node.is_ephemeral);
+
+        let addrs = nodes.into_iter().map(|node| node.spec.addr).collect();
+        let members = Members { cluster: self.meta.cluster_id(), addrs };
+        if let Ok(value) = HeaderValue::try_from(members.to_string()) {
+            response.headers_mut().insert(MEMBERS_KEY, value);
+        }
     }
 
     async fn route(

@@ -25,11 +25,11 @@ const WARN_PERCENT: u8 = 85;
 
 /// A storage directory as the daemon opens it: the same engine, writer and queue.
 #[derive(Debug)]
-pub struct BenchDir(Arc<[Directory]>);
+pub struct BenchDir(Arc<Directory>);
 
 /// Maintenance of a directory, at the default rates.
 #[derive(Debug)]
-pub struct BenchMaintenance(Vec<MaintenanceWorker>);
+pub struct BenchMaintenance(MaintenanceWorker);
 
 #[must_use]
 pub fn config() -> EngineConfig {
@@ -50,7 +50,7 @@ impl BenchDir {
             config,
             DirLimits::new(WARN_PERCENT),
         );
-        Ok(Self(Arc::new([opened.map_err(io::Error::other)?])))
+        Ok(Self(Arc::new(opened.map_err(io::Error::other)?)))
     }
 
     /// Makes a change; durable when this returns.
@@ -58,7 +58,7 @@ impl BenchDir {
     /// # Errors
     /// As the writer returns.
     pub async fn write(&self, op: WriteOp) -> Result<WriteOutcome, WriteError> {
-        self.0[0].write(op).await
+        self.0.write(op).await
     }
 
     /// The bytes of a chunk, on this thread.
@@ -66,17 +66,17 @@ impl BenchDir {
     /// # Errors
     /// When the chunk is not here or cannot be read as it was written.
     pub fn get(&self, key: &ChunkKey) -> Result<Bytes, ChunkReadError> {
-        self.0[0].reader().get(key)
+        self.0.reader().get(key)
     }
 
     #[must_use]
     pub fn locate(&self, key: &ChunkKey) -> Option<Location> {
-        self.0[0].reader().locate(key)
+        self.0.reader().locate(key)
     }
 
     #[must_use]
     pub fn stats(&self) -> Stats {
-        self.0[0].stats()
+        self.0.stats()
     }
 
     /// Starts maintenance.
@@ -84,17 +84,15 @@ impl BenchDir {
     /// # Errors
     /// When no thread can be started.
     pub fn start_maintenance(&self) -> io::Result<BenchMaintenance> {
-        MaintenanceWorker::start_all(&self.0, maintenance_config(&StorageConfig::default()))
+        MaintenanceWorker::start(self.0.clone(), maintenance_config(&StorageConfig::default()))
             .map(BenchMaintenance)
     }
 }
 
 impl BenchMaintenance {
     fn control(&self, action: MaintenanceAction) {
-        for worker in &self.0 {
-            worker.control_scrub(action);
-            worker.control_compaction(action, None);
-        }
+        self.0.control_scrub(action);
+        self.0.control_compaction(action, None);
     }
 
     /// Scrubs and compacts now, also when not due.
@@ -108,6 +106,6 @@ impl BenchMaintenance {
 
     #[must_use]
     pub fn scrubbed_bytes(&self) -> u64 {
-        self.0.iter().map(|worker| worker.counts().scrubbed_bytes).sum()
+        self.0.counts().scrubbed_bytes
     }
 }

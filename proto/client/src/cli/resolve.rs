@@ -22,11 +22,13 @@ use vs_wire::v1;
 
 use super::{
     choice::{ColorWhen, Origin, Setting},
-    config_file::{Config, ContextSettings},
+    config_file::{Config, ContextSettings, state_dir},
     flags::{CommonArgs, Program},
     hints::HintTarget,
 };
-use crate::connect::{connector::Connector, failover::FailoverClient, tls::Credentials};
+use crate::connect::{
+    connector::Connector, failover::FailoverClient, members::MembersFile, tls::Credentials,
+};
 
 /// The variable by which one of our programs tells another that it starts which cluster the endpoints must belong to.
 pub const EXPECTED_CLUSTER_VAR: &str = "VS_EXPECTED_CLUSTER";
@@ -185,7 +187,7 @@ impl ClientConfig {
     }
 
     /// The context whose authority and token count. With `--endpoint` that is one that has such an
-    /// endpoint, or one that was named.
+    /// endpoint or member, or one that was named.
     #[must_use]
     pub fn login_context(&self) -> Option<(&String, &ContextSettings)> {
         let contexts = self.config.contexts();
@@ -198,7 +200,17 @@ impl ClientConfig {
         let has_endpoint = |(_, context): &(_, &ContextSettings)| {
             context.endpoints.iter().flatten().any(|addr| self.endpoints.value.contains(addr))
         };
-        current.into_iter().chain(contexts).find(has_endpoint)
+        let has_member = |(_, context): &(_, &ContextSettings)| {
+            let members =
+                context.endpoints.as_deref().and_then(members_file).and_then(|file| file.read());
+            members.is_some_and(|members| {
+                context.cluster == Some(members.cluster)
+                    && context.authority.is_some()
+                    && members.addrs.iter().any(|addr| self.endpoints.value.contains(addr))
+            })
+        };
+        let candidates = || current.into_iter().chain(contexts);
+        candidates().find(has_endpoint).or_else(|| candidates().find(has_member))
     }
 
     /// The token of `--token-file`, or else that of the [login context](Self::login_context).
@@ -261,11 +273,22 @@ impl ClientConfig {
         if is_overridden { None } else { self.context_name() }
     }
 
-    /// A client for the resolved endpoints. It connects on its first call.
+    /// A client for the resolved endpoints. It connects on its first call. Unless a flag or a variable names the
+    /// nodes to ask, it also turns to the other members of their cluster.
     #[must_use]
     pub fn failover_client(&self) -> FailoverClient {
-        FailoverClient::new(&self.connector, self.endpoints.value.clone())
+        let client = FailoverClient::new(&self.connector, self.endpoints.value.clone());
+        match (&self.endpoints.origin, members_file(&self.endpoints.value)) {
+            (Origin::Flag(_) | Origin::Environment(_), _) | (_, None) => client,
+            (_, Some(file)) => client.remembering(file),
+        }
     }
+}
+
+/// Returns the file with the members of the cluster behind these endpoints.
+fn members_file(endpoints: &[String]) -> Option<MembersFile> {
+    let name = Hash::of(endpoints.join(",").as_bytes()).to_string();
+    Some(MembersFile(state_dir().ok()?.join("members").join(name)))
 }
 
 /// The token in a file, or on standard input for `-`.

@@ -15,7 +15,7 @@ use vs_core::{
     version::COMMAND_VERSION,
 };
 use vs_wire::{
-    CLUSTER_KEY, CallId, MESSAGE_BYTES_MAX, VERSION_KEY, failure_from_status,
+    CLUSTER_KEY, CallId, MEMBERS_KEY, MESSAGE_BYTES_MAX, VERSION_KEY, failure_from_status,
     v1::{
         access_client::AccessClient, admin_client::AdminClient, backup_client::BackupClient,
         clips_client::ClipsClient, cluster_client::ClusterClient, events_client::EventsClient,
@@ -72,6 +72,9 @@ impl Interceptor for CallIdInterceptor {
         request.metadata_mut().insert(VERSION_KEY, COMMAND_VERSION.into());
         if let Some(cluster) = self.connector.expected_cluster() {
             request.metadata_mut().insert(CLUSTER_KEY, cluster.clone());
+        }
+        if self.connector.asks_for_members() {
+            request.metadata_mut().insert(MEMBERS_KEY, 1.into());
         }
         if self.uses_tls
             && let Some(token) =

@@ -2,7 +2,10 @@
 
 use std::{
     net::SocketAddr,
-    sync::{Arc, OnceLock, RwLock},
+    sync::{
+        Arc, OnceLock, RwLock,
+        atomic::{AtomicBool, Ordering::Relaxed},
+    },
 };
 
 use tonic::{metadata::AsciiMetadataValue, transport::Uri};
@@ -25,6 +28,7 @@ struct Settings {
     credentials: RwLock<Option<Arc<Credentials>>>,
     expected_cluster: OnceLock<AsciiMetadataValue>,
     own_addrs: Option<OwnAddrs>,
+    asks_for_members: AtomicBool,
 }
 
 /// The address that a node advertises, and the one at which it reaches itself.
@@ -65,6 +69,20 @@ impl Connector {
         if let Ok(id) = cluster.to_string().parse() {
             let _ = self.0.expected_cluster.set(id);
         }
+    }
+
+    /// Makes all later calls ask for the members of the cluster.
+    pub(super) fn ask_for_members(&self) {
+        self.0.asks_for_members.store(true, Relaxed);
+    }
+
+    pub(super) fn asks_for_members(&self) -> bool {
+        self.0.asks_for_members.load(Relaxed)
+    }
+
+    /// Whether calls may go to this cluster.
+    pub(super) fn accepts_cluster(&self, cluster: ClusterId) -> bool {
+        self.expected_cluster().is_none_or(|expected| *expected == cluster.to_string())
     }
 
     pub(super) fn expected_cluster(&self) -> Option<&AsciiMetadataValue> {

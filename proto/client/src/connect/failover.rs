@@ -14,11 +14,12 @@ use vs_core::{
     error::{ErrorCode, Failure},
     sync::lock,
 };
-use vs_wire::{CallId, failure_from_status, is_from_node, leader_from_status};
+use vs_wire::{CallId, MEMBERS_KEY, failure_from_status, is_from_node, leader_from_status};
 
 use super::{
     channel::{Client, no_answer},
     connector::Connector,
+    members::{Members, MembersFile},
     retry::{CallError, RetryAction, RetryState},
     rpc::{AnyResponse, Message, PreparedCall, Rpc},
 };
@@ -33,6 +34,7 @@ const RECONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 #[derive(Clone, Debug)]
 pub struct FailoverClient {
     connector: Connector,
+    members_file: Option<Arc<MembersFile>>,
     inner: Arc<Mutex<Inner>>,
 }
 
@@ -41,6 +43,8 @@ struct Inner {
     endpoints: Vec<String>,
     /// The connection to the last node that answered.
     client: Option<Client>,
+    /// The members that a node has named last.
+    members: Option<Members>,
 }
 
 /// A response, and the connection to the node that sent it.
@@ -98,16 +102,31 @@ impl CallOptions {
 impl FailoverClient {
     #[must_use]
     pub fn new(connector: &Connector, endpoints: Vec<String>) -> Self {
-        let inner = Inner { endpoints, client: None };
-        Self { connector: connector.clone(), inner: Arc::new(Mutex::new(inner)) }
+        let inner = Inner { endpoints, client: None, members: None };
+        Self {
+            connector: connector.clone(),
+            members_file: None,
+            inner: Arc::new(Mutex::new(inner)),
+        }
+    }
+
+    /// Makes the client remember the members of its cluster, and turn to them if its endpoints do not answer.
+    #[must_use]
+    pub fn remembering(self, file: MembersFile) -> Self {
+        self.connector.ask_for_members();
+        Self { members_file: Some(Arc::new(file)), ..self }
     }
 
     /// A client that asks this node only.
     #[must_use]
     pub fn single_node(client: Client) -> Self {
         let connector = client.connector().clone();
-        let inner = Inner { endpoints: vec![client.addr().to_owned()], client: Some(client) };
-        Self { connector, inner: Arc::new(Mutex::new(inner)) }
+        let inner = Inner {
+            endpoints: vec![client.addr().to_owned()],
+            client: Some(client),
+            members: None,
+        };
+        Self { connector, members_file: None, inner: Arc::new(Mutex::new(inner)) }
     }
 
     #[must_use]
@@ -157,11 +176,48 @@ impl FailoverClient {
             if let Some(client) = self.lock(|inner| inner.client.clone()) {
                 return Ok(client);
             }
-            let client = Client::connect(&self.connector, &self.endpoints(), limit).await?;
+            let client = self.connect(limit).await?;
             debug!(addr = client.addr(), "connected");
             self.remember_client(&client);
             Ok(client)
         })
+    }
+
+    async fn connect(&self, limit: Duration) -> Result<Client, Failure> {
+        let remembered = self.members_file.as_ref().and_then(|file| file.read());
+        let Some(members) =
+            remembered.filter(|members| self.connector.accepts_cluster(members.cluster))
+        else {
+            return Client::connect(&self.connector, &self.endpoints(), limit).await;
+        };
+
+        // Endpoints that are tied to no cluster may lead to a new one by now, so they get their chance alone.
+        let began = Instant::now();
+        if self.connector.expected_cluster().is_none() {
+            match Client::connect(&self.connector, &self.endpoints(), limit / 2).await {
+                Err(failure) if failure.code == ErrorCode::Unreachable => {}
+                connected => return connected,
+            }
+            self.connector.expect_cluster(members.cluster);
+        }
+
+        self.add_endpoints(members.addrs);
+        Client::connect(&self.connector, &self.endpoints(), limit.saturating_sub(began.elapsed()))
+            .await
+    }
+
+    fn learn_members(&self, response: &AnyResponse) {
+        let Some(file) = &self.members_file else { return };
+        let named = response.metadata.get(MEMBERS_KEY).and_then(|value| value.to_str().ok());
+        let Some(members) = named.and_then(|text| text.parse::<Members>().ok()) else { return };
+
+        if self.lock(|inner| inner.members.replace(members.clone())).as_ref() != Some(&members) {
+            file.update(&members);
+            if members.addrs.len() > 1 {
+                self.connector.expect_cluster(members.cluster);
+                self.add_endpoints(members.addrs);
+            }
+        }
     }
 
     /// Makes a call that changes nothing, on another node if one cannot answer.
@@ -214,6 +270,7 @@ impl FailoverClient {
             let (error, leader) = match timeout(limit, attempt).await {
                 Ok(Ok(value)) => {
                     self.remember_client(&client);
+                    self.learn_members(&value);
                     return Ok(CallResponse { value, client });
                 }
                 Ok(Err(status)) => (failures.refused(&status), leader_from_status(&status)),

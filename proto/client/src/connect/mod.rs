@@ -7,6 +7,7 @@ pub mod connection;
 pub mod connector;
 pub mod failover;
 pub mod follow;
+pub mod members;
 pub mod retry;
 pub mod rpc;
 pub mod session;

@@ -6,7 +6,7 @@
 use std::{any::Any, fmt};
 
 use futures::future::BoxFuture;
-use tonic::{Response, Status};
+use tonic::{Response, Status, metadata::MetadataMap};
 
 use super::channel::Client;
 
@@ -54,7 +54,10 @@ impl<Q: Message, T: Message> Rpc<Q, T> {
     pub fn prepare(self, request: Q) -> PreparedCall {
         let attempt = move |client| -> Attempt {
             let response = (self.send)(client, request.clone());
-            Box::pin(async move { Ok(AnyResponse(Box::new(response.await?.into_inner()))) })
+            Box::pin(async move {
+                let (metadata, message, _) = response.await?.into_parts();
+                Ok(AnyResponse { message: Box::new(message), metadata })
+            })
         };
         PreparedCall { method: self.method, attempt: Box::new(attempt) }
     }
@@ -98,14 +101,17 @@ impl fmt::Debug for PreparedCall {
 
 /// The response to a [`PreparedCall`].
 #[derive(Debug)]
-pub struct AnyResponse(Box<dyn Any + Send>);
+pub struct AnyResponse {
+    message: Box<dyn Any + Send>,
+    pub(super) metadata: MetadataMap,
+}
 
 impl AnyResponse {
     /// # Panics
     /// When `T` is not the response of the RPC that was called.
     #[must_use]
     pub fn downcast<T: Message>(self) -> T {
-        *self.0.downcast().expect("the response has the type of its RPC")
+        *self.message.downcast().expect("the response has the type of its RPC")
     }
 }
 

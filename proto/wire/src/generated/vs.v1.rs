@@ -1874,6 +1874,9 @@ pub struct Video {
     /// Of the uploaded file. Empty for the recording of a stream.
     #[prost(bytes = "vec", tag = "53")]
     pub sha256: ::prost::alloc::vec::Vec<u8>,
+    /// If one machine stores the library: on how many of its disks each video is. Absent for a video in a tier.
+    #[prost(uint32, optional, tag = "54")]
+    pub disk_copies: ::core::option::Option<u32>,
 }
 /// A cue or a chapter that a search has found.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2683,7 +2686,7 @@ pub struct DisksReport {
     #[prost(uint64, repeated, tag = "8")]
     pub scattered_assets: ::prost::alloc::vec::Vec<u64>,
 }
-/// The state of one chunk directory. For an absent directory, only the path is known.
+/// The state of one chunk directory. For an absent directory, only the path and the id are known.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DirReport {
     #[prost(uint64, tag = "1")]
@@ -8530,6 +8533,9 @@ pub struct LibrarySpace {
     /// Chunks beyond `physical_bytes` may stay: a move or a job is unfinished, or a node is down or has a disk fault.
     #[prost(bool, tag = "8")]
     pub is_unsettled: bool,
+    /// How much more video the storage nodes take, with the copies that a new one gets.
+    #[prost(uint64, optional, tag = "9")]
+    pub room_bytes: ::core::option::Option<u64>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListNodesRequest {
@@ -21262,6 +21268,146 @@ pub struct ListDiskVideosRequest {
     #[prost(uint64, tag = "2")]
     pub after: u64,
 }
+/// A disk is named by the id or the path of its chunk directory, and a new one by a folder on the node's machine.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChangeDisksRequest {
+    /// Removes the disk at once, even if videos depend on it.
+    #[prost(bool, tag = "6")]
+    pub lost: bool,
+    /// Accepts a folder on the system's disk.
+    #[prost(bool, tag = "7")]
+    pub allows_system_disk: bool,
+    #[prost(bool, tag = "8")]
+    pub dry_run: bool,
+    #[prost(oneof = "change_disks_request::Change", tags = "1, 2, 3, 4, 5")]
+    pub change: ::core::option::Option<change_disks_request::Change>,
+}
+/// Nested message and enum types in `ChangeDisksRequest`.
+pub mod change_disks_request {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Replacement {
+        #[prost(string, tag = "1")]
+        pub disk: ::prost::alloc::string::String,
+        #[prost(string, tag = "2")]
+        pub folder: ::prost::alloc::string::String,
+    }
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Change {
+        #[prost(string, tag = "1")]
+        Add(::prost::alloc::string::String),
+        #[prost(string, tag = "2")]
+        Drain(::prost::alloc::string::String),
+        #[prost(message, tag = "3")]
+        Replace(Replacement),
+        #[prost(string, tag = "4")]
+        Remove(::prost::alloc::string::String),
+        #[prost(bool, tag = "5")]
+        Mirror(bool),
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DiskPlan {
+    /// The node already has these disks, or is on its way there.
+    #[prost(bool, tag = "1")]
+    pub is_unchanged: bool,
+    /// The chunk directory that is added.
+    #[prost(string, tag = "2")]
+    pub added_path: ::prost::alloc::string::String,
+    #[prost(bool, tag = "3")]
+    pub is_on_system_disk: bool,
+    /// The chunk directory that is drained or removed. Its id is 0 if it never had one.
+    #[prost(uint64, tag = "4")]
+    pub old_dir: u64,
+    #[prost(string, tag = "5")]
+    pub old_path: ::prost::alloc::string::String,
+    /// About how much is copied, and how long that takes at `repair.rate`.
+    #[prost(uint64, tag = "6")]
+    pub copy_bytes: u64,
+    #[prost(uint64, tag = "7")]
+    pub copy_ms: u64,
+    /// How much more video fits on the node now, and afterwards.
+    #[prost(uint64, tag = "8")]
+    pub room_bytes_before: u64,
+    #[prost(uint64, tag = "9")]
+    pub room_bytes_after: u64,
+    /// What the videos survive until the copying has ended, and afterwards.
+    #[prost(enumeration = "DiskSafety", tag = "10")]
+    pub safety_meanwhile: i32,
+    #[prost(enumeration = "DiskSafety", tag = "11")]
+    pub safety_after: i32,
+    /// The first 1,000 of the videos that the change damages, and the number of all.
+    #[prost(message, repeated, tag = "12")]
+    pub lost_videos: ::prost::alloc::vec::Vec<DiskVideo>,
+    #[prost(uint64, tag = "13")]
+    pub lost_count: u64,
+    #[prost(string, repeated, tag = "14")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetDiskWorkRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DiskWork {
+    #[prost(enumeration = "disk_work::State", tag = "1")]
+    pub state: i32,
+    #[prost(uint64, tag = "2")]
+    pub bytes_left: u64,
+    /// What it waits for, as a sentence.
+    #[prost(string, tag = "3")]
+    pub why: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub remedy: ::prost::alloc::string::String,
+    /// The chunk directories that are being removed, and must not be unplugged yet.
+    #[prost(string, repeated, tag = "5")]
+    pub leaving_paths: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(enumeration = "DiskSafety", tag = "6")]
+    pub safety: i32,
+}
+/// Nested message and enum types in `DiskWork`.
+pub mod disk_work {
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum State {
+        Unspecified = 0,
+        Running = 1,
+        Done = 2,
+        /// It cannot go on until the owner does something.
+        Blocked = 3,
+    }
+    impl State {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "STATE_UNSPECIFIED",
+                Self::Running => "STATE_RUNNING",
+                Self::Done => "STATE_DONE",
+                Self::Blocked => "STATE_BLOCKED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
+                "STATE_RUNNING" => Some(Self::Running),
+                "STATE_DONE" => Some(Self::Done),
+                "STATE_BLOCKED" => Some(Self::Blocked),
+                _ => None,
+            }
+        }
+    }
+}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReleaseGivenUpRequest {
     #[prost(bool, tag = "1")]
@@ -21283,6 +21429,42 @@ pub struct DiskVideo {
     pub title: ::prost::alloc::string::String,
     #[prost(uint64, tag = "3")]
     pub logical_bytes: u64,
+}
+/// What the failure of one disk of a node costs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum DiskSafety {
+    Unspecified = 0,
+    /// The videos on it.
+    OneCopy = 1,
+    /// Nothing, because another disk has a copy.
+    Mirrored = 2,
+    /// What the failure of the node would cost.
+    OtherNodes = 3,
+}
+impl DiskSafety {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "DISK_SAFETY_UNSPECIFIED",
+            Self::OneCopy => "DISK_SAFETY_ONE_COPY",
+            Self::Mirrored => "DISK_SAFETY_MIRRORED",
+            Self::OtherNodes => "DISK_SAFETY_OTHER_NODES",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "DISK_SAFETY_UNSPECIFIED" => Some(Self::Unspecified),
+            "DISK_SAFETY_ONE_COPY" => Some(Self::OneCopy),
+            "DISK_SAFETY_MIRRORED" => Some(Self::Mirrored),
+            "DISK_SAFETY_OTHER_NODES" => Some(Self::OtherNodes),
+            _ => None,
+        }
+    }
 }
 /// Generated client implementations.
 pub mod operations_client {
@@ -21619,6 +21801,50 @@ pub mod operations_client {
                 .insert(GrpcMethod::new("vs.v1.Operations", "ListDiskVideos"));
             self.inner.unary(req, path, codec).await
         }
+        /// Adds, drains or removes a disk of the node that answers, or turns its mirror on or off. The copying goes on afterwards.
+        pub async fn change_disks(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ChangeDisksRequest>,
+        ) -> std::result::Result<tonic::Response<super::DiskPlan>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Operations/ChangeDisks",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Operations", "ChangeDisks"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// What the node that answers still has to copy between its disks.
+        pub async fn get_disk_work(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetDiskWorkRequest>,
+        ) -> std::result::Result<tonic::Response<super::DiskWork>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Operations/GetDiskWork",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Operations", "GetDiskWork"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Deletes the given-up histories of the node that answers, with their chunks. Returns what it has kept of them.
         pub async fn release_given_up(
             &mut self,
@@ -21721,6 +21947,16 @@ pub mod operations_server {
             &self,
             request: tonic::Request<super::ListDiskVideosRequest>,
         ) -> std::result::Result<tonic::Response<super::DiskVideos>, tonic::Status>;
+        /// Adds, drains or removes a disk of the node that answers, or turns its mirror on or off. The copying goes on afterwards.
+        async fn change_disks(
+            &self,
+            request: tonic::Request<super::ChangeDisksRequest>,
+        ) -> std::result::Result<tonic::Response<super::DiskPlan>, tonic::Status>;
+        /// What the node that answers still has to copy between its disks.
+        async fn get_disk_work(
+            &self,
+            request: tonic::Request<super::GetDiskWorkRequest>,
+        ) -> std::result::Result<tonic::Response<super::DiskWork>, tonic::Status>;
         /// Deletes the given-up histories of the node that answers, with their chunks. Returns what it has kept of them.
         async fn release_given_up(
             &self,
@@ -22277,6 +22513,96 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListDiskVideosSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Operations/ChangeDisks" => {
+                    #[allow(non_camel_case_types)]
+                    struct ChangeDisksSvc<T: Operations>(pub Arc<T>);
+                    impl<
+                        T: Operations,
+                    > tonic::server::UnaryService<super::ChangeDisksRequest>
+                    for ChangeDisksSvc<T> {
+                        type Response = super::DiskPlan;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ChangeDisksRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Operations>::change_disks(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ChangeDisksSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Operations/GetDiskWork" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetDiskWorkSvc<T: Operations>(pub Arc<T>);
+                    impl<
+                        T: Operations,
+                    > tonic::server::UnaryService<super::GetDiskWorkRequest>
+                    for GetDiskWorkSvc<T> {
+                        type Response = super::DiskWork;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetDiskWorkRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Operations>::get_disk_work(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetDiskWorkSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

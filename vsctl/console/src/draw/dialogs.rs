@@ -1,4 +1,4 @@
-//! The boxes above all else: the help, the choice of a redundancy, and the plan of an action.
+//! The boxes above all else: the help, the choice of a redundancy or a disk, and the plan of an action.
 
 use ratatui::{
     buffer::Buffer,
@@ -7,7 +7,10 @@ use ratatui::{
     text::{Line, Span},
     widgets::{Clear, Widget},
 };
-use vs_core::text::{sanitize, shell_quote};
+use vs_core::{
+    id::NodeId,
+    text::{sanitize, shell_quote},
+};
 use vs_screen::{text::wrap, theme::Theme};
 
 use super::bars::keys_as_line;
@@ -34,6 +37,7 @@ pub(super) fn draw(screen: &mut Buffer, dialog: &Dialog, console: &Console) {
     let content = match dialog {
         Dialog::Help => help(&console.settings.permissions, theme),
         Dialog::Schemes { schemes, selected, .. } => menu(schemes, *selected),
+        Dialog::Folder { node, typed, .. } => folder_prompt(*node, typed, theme),
         Dialog::Action { action, stage, scroll } => plan(action, stage, *scroll, console),
     };
 
@@ -73,6 +77,9 @@ fn help(permissions: &Permissions, theme: Theme) -> DialogBox {
             ("p r x", "pause or resume a job, retry it, cancel it"),
         ]);
     }
+    if permissions.may_change_disks() {
+        keys.push(("a r d x m", "add, replace, drain or remove a disk; mirror the disks"));
+    }
     if permissions.may_change_videos() {
         keys.push(("r", "change the redundancy of a video"));
     }
@@ -104,6 +111,21 @@ fn help(permissions: &Permissions, theme: Theme) -> DialogBox {
         lines,
         keys: &[("esc", "close")],
     }
+}
+
+fn folder_prompt(node: NodeId, typed: &str, theme: Theme) -> DialogBox {
+    // The end of a long path stays in view.
+    let hidden = typed.chars().count().saturating_sub(usize::from(DIALOG_COLUMNS) - 8);
+    let shown: String = typed.chars().skip(hidden).collect();
+    let lines = vec![
+        Line::styled(
+            format!("Where is the new disk mounted on {node}? Type its full path."),
+            theme.dim(),
+        ),
+        Line::raw(format!("> {}_", sanitize(&shown))),
+    ];
+    let keys = &[("enter", "dry run"), ("esc", "cancel")];
+    DialogBox { title: "New disk".to_owned(), columns: DIALOG_COLUMNS, lines, keys }
 }
 
 fn menu(schemes: &[String], selected: usize) -> DialogBox {

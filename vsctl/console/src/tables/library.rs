@@ -105,6 +105,10 @@ pub fn redundancy_of(video: &v1::Video) -> String {
         return format!("tier {}", sanitize(&scheme.tier));
     }
 
+    if let Some(copies) = video.disk_copies {
+        return if copies == 1 { "1 copy".to_owned() } else { format!("{copies} copies") };
+    }
+
     match vs_wire::scheme_from_wire(video.scheme.clone()) {
         Ok(Scheme::Erasure { data, parity }) => format!("erasure {data}+{parity}"),
         Ok(Scheme::Replicate(copies)) => {

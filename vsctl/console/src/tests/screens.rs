@@ -40,7 +40,7 @@ fn no_quorum() {
 #[test]
 fn the_details_of_a_video_have_its_map() {
     let mut console = Scene::new(5, &[1]).open(80, 24);
-    press(&mut console, "40⏎");
+    press(&mut console, "60⏎");
 
     let map = Ok(Box::new(Census::new(Scheme::REPLICATED, 5).without(&[1]).map()));
     console.apply([Update::Map { video: console.subscriptions().chunk_map.unwrap(), map }], NOW_MS);

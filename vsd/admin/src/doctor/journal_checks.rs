@@ -71,9 +71,10 @@ fn journal(config: &Config, node: &Node) -> Check {
 
 /// Whether the node knows which directories fail together.
 fn disk_identity(node: &Node) -> Check {
-    let placed = node.store.dirs().iter().zip(&node.store.topology().places);
-    let unknown: Vec<_> = placed
-        .filter(|(_, place)| !place.is_identified)
+    let dirs = node.store.dirs();
+    let unknown: Vec<_> = dirs
+        .placed()
+        .filter(|(_, place)| !place.devices.is_identified)
         .map(|(dir, _)| dir.path().display().to_string())
         .collect();
 
@@ -88,8 +89,10 @@ fn disk_identity(node: &Node) -> Check {
 
 /// The node restricts its files when it opens them, so this finds file systems without modes.
 fn file_modes(node: &Node) -> Check {
-    let dirs = node.store.dirs().iter().filter(|dir| !dir.is_lost() && !dir.health().is_slow);
+    let dirs = node.store.dirs();
     let exposed: Vec<_> = dirs
+        .iter()
+        .filter(|dir| !dir.is_lost() && !dir.health().is_slow)
         .filter(|dir| has_exposed_file(dir.path()))
         .map(|dir| format!("other users can read the files in {}", dir.path().display()))
         .collect();

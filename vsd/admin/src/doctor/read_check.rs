@@ -6,7 +6,7 @@ use futures::future::join_all;
 use tokio::time::timeout;
 use vs_core::text::counted;
 use vsd_core_engine::copies::dirs::ReconcilerHost;
-use vsd_store::storage::store::ChunkStore;
+use vsd_store::storage::{dir_set::DirSet, store::ChunkStore};
 
 use super::check::{Check, list_or};
 
@@ -17,11 +17,12 @@ const READ_TIMEOUT: Duration = Duration::from_secs(22);
 const SAMPLE_CHUNKS: usize = 3;
 
 pub(crate) async fn run(store: &ChunkStore) -> Check {
-    let reads = (0..store.dirs().len()).map(|dir| timeout(READ_TIMEOUT, read_sample(store, dir)));
+    let dirs = store.dirs();
+    let reads = (0..dirs.len()).map(|dir| timeout(READ_TIMEOUT, read_sample(&dirs, dir)));
 
     let mut readable = 0_usize;
     let mut failed = Vec::new();
-    for (dir, read) in store.dirs().iter().zip(join_all(reads).await) {
+    for (dir, read) in dirs.iter().zip(join_all(reads).await) {
         match read {
             Ok(None) => {}
             Ok(Some(true)) => readable += 1,
@@ -40,14 +41,14 @@ pub(crate) async fn run(store: &ChunkStore) -> Check {
 }
 
 /// Returns whether a chunk could be read past the caches, or `None` if there is none.
-async fn read_sample(store: &ChunkStore, dir: usize) -> Option<bool> {
-    let reader = store.dirs()[dir].reader();
+async fn read_sample(dirs: &DirSet, dir: usize) -> Option<bool> {
+    let reader = dirs[dir].reader();
     let start = rand::random();
     let mut sample = reader.list(&(start..=u64::MAX), None, SAMPLE_CHUNKS);
     sample.extend(reader.list(&(0..=start), None, SAMPLE_CHUNKS - sample.len()));
 
     for key in &sample {
-        if store.check(dir, *key).await {
+        if dirs.check(dir, *key).await {
             return Some(true);
         }
     }

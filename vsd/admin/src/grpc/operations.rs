@@ -60,6 +60,15 @@ impl Operations for OperationsService {
         reply(self.node.admin.list_disk_videos(&call.caller, request).await)
     }
 
+    async fn change_disks(&self, request: Request<v1::ChangeDisksRequest>) -> Reply<v1::DiskPlan> {
+        let (call, request) = split(request)?;
+        reply(self.node.admin.change_disks(&call, request).await)
+    }
+
+    async fn get_disk_work(&self, _: Request<v1::GetDiskWorkRequest>) -> Reply<v1::DiskWork> {
+        reply(self.node.admin.disk_work())
+    }
+
     async fn release_given_up(
         &self,
         request: Request<v1::ReleaseGivenUpRequest>,

@@ -88,7 +88,7 @@ impl AdminService {
 
     fn states_by_dir(&self, keys: &[ChunkKey]) -> Vec<v1::DirChunkStates> {
         let mut dirs = Vec::new();
-        for dir in self.store.dirs() {
+        for dir in self.store.dirs().iter() {
             let states = keys.iter().map(|key| result_code(ChunkStore::known_status_in(dir, key)));
             dirs.push(v1::DirChunkStates {
                 dir: dir.id().0,
@@ -101,10 +101,11 @@ impl AdminService {
 
     /// Reads the copies in all directories at once, and names the disk of each.
     async fn check_every_copy(&self, keys: &[ChunkKey]) -> v1::CheckChunksResponse {
-        let places = &self.store.topology().places;
+        let open = self.store.dirs();
         let mut checks = Vec::new();
-        for (dir, place) in self.store.dirs().iter().zip(places) {
-            let disk = if place.is_identified { place.disk_name.clone() } else { String::new() };
+        for (dir, place) in open.placed() {
+            let disk =
+                if place.devices.is_identified { place.devices.name() } else { String::new() };
 
             let copies =
                 stream::iter(keys.to_vec()).map(move |key| ChunkStore::check_copy_in(dir, key));

@@ -2,7 +2,6 @@
 //! release they run.
 
 pub(crate) mod chunks;
-mod disk_videos;
 mod forecast;
 pub(crate) mod layout;
 pub(crate) mod loss;

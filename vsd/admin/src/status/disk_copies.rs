@@ -5,18 +5,20 @@ use std::{
     fmt,
 };
 
-use itertools::Itertools;
 use vs_core::{
     id::{AssetId, NodeId},
     limit::PAGE_ITEMS_MAX,
     text::counted,
     unit::human_bytes,
 };
-use vs_wire::v1::{self, DiskState};
+use vs_wire::{
+    lone_storage_node,
+    v1::{self, DiskState},
+};
 use vsd_core_engine::copies::room::mirrored_bytes;
 use vsd_core_state::{
     access::visibility::Visibility,
-    meta::{TableError, View, table::Role},
+    meta::{TableError, View},
 };
 
 use super::problems::{Problem, Subject};
@@ -48,7 +50,7 @@ impl DiskSurvival {
         if videos > 0 {
             return Some(Self::Unmirrored { videos });
         }
-        if disks.copies != Some(2) || working_disks(disks).len() < 2 {
+        if !disks.is_mirrored() {
             return None;
         }
 
@@ -84,11 +86,6 @@ impl fmt::Display for DiskSurvival {
     }
 }
 
-fn lone_storage_node(nodes: &[v1::NodeInfo]) -> Option<&v1::NodeInfo> {
-    let storing = nodes.iter().filter(|node| node.has_role(Role::Storage) && !node.is_removed());
-    storing.exactly_one().ok()
-}
-
 /// Returns the most videos that depend on one disk alone, unless none does.
 fn costliest_disk_videos(disks: &v1::DisksReport) -> Option<u64> {
     let mut by_disk = BTreeMap::<u64, u64>::new();
@@ -120,7 +117,7 @@ fn journal_disks(report: &v1::NodeReport, disks: &v1::DisksReport) -> usize {
 fn working_disks(disks: &v1::DisksReport) -> Vec<u64> {
     let mut by_disk = BTreeMap::<u64, (u64, u64)>::new();
     for dir in &disks.dirs {
-        if matches!(dir.state(), DiskState::Ok | DiskState::Full | DiskState::Slow) {
+        if dir.keeps_copies() {
             let (stored, room) = by_disk.entry(dir.failure_domain).or_default();
             *stored += dir.chunk_bytes;
             *room = dir.room_bytes.max(*room);
@@ -154,8 +151,9 @@ pub(super) fn problems(nodes: &[v1::NodeInfo], names: &VideoNames) -> Vec<Proble
 
 fn of_mirror(node: NodeId, disks: &v1::DisksReport) -> Option<Problem> {
     if working_disks(disks).len() < 2 {
-        let what = format!("{node} has storage.copies = 2, but fewer than two writable disks");
-        let remedy = "add a disk to storage.dirs; `vsctl disk ls` shows failed and draining disks";
+        let what = format!("{node} is a mirror, but has fewer than two writable disks");
+        let remedy =
+            "add one with `vsctl disk add DIR`; `vsctl disk ls` shows failed and draining disks";
         return Some(Problem::failure(Subject::Mirror, what, remedy));
     }
 
@@ -191,7 +189,7 @@ fn suggest_mirror(node: &v1::NodeInfo, disks: &v1::DisksReport) -> Option<Proble
 /// Says how to get a mirror of disks that hold so many bytes, and what that costs.
 pub fn mirror_advice(capacities: &[u64]) -> String {
     format!(
-        "set storage.copies = 2 for a mirror that holds {}, or storage.copies = 1 to use all {}",
+        "run `vsctl disk mirror on` for a mirror that holds {}, or `vsctl disk mirror off` to use all {}",
         human_bytes(mirrored_bytes(capacities)),
         human_bytes(capacities.iter().sum())
     )

@@ -33,7 +33,7 @@ use vsd_core_state::meta::{
 /// Replicas of a frequently watched video.
 pub(crate) const REPLICAS: usize = 3;
 
-pub(crate) const STORAGE_FAULT_REMEDY: &str = "mount or replace the disk, or remove it from storage.dirs; \
+pub(crate) const STORAGE_FAULT_REMEDY: &str = "mount the disk, or run `vsctl disk replace ID DIR` or `vsctl disk rm ID`; \
      after a failed sync, stop vsd and run `vsd fsck --deep --fix`";
 
 /// The checks that fail for what an owner may have chosen, such as `--insecure`. As standing failures they would stop the

@@ -185,6 +185,7 @@ impl AdminService {
         let space =
             answer.space.insert(v1::LibrarySpace { reclaim_delay_ms, ..Default::default() });
         space.set_shrink_state(shrink_state(view)?);
+        space.room_bytes = room::video_bytes(&answer.nodes, view.default_replicas()?.width());
         space.is_unsettled = is_unsettled(view, &answer.nodes)?;
         let policy = self.library.policy_context(view)?;
         let mut issues = RedundancyIssues {

@@ -36,14 +36,26 @@ pub(crate) fn time_left(
     }
 
     // The time left is the room on the nodes that take chunks, divided by that rate.
+    let room_bytes = usable_room_bytes(rooms_of(nodes), REPLICAS)?;
+    let left_s =
+        (u128::from(room_bytes) * u128::from(window.as_secs())).checked_div(grown_bytes.into())?;
+    Some(Duration::from_secs(left_s.try_into().unwrap_or(u64::MAX)))
+}
+
+/// How much more video fits, if each gets so many replicas as there are nodes for.
+pub(crate) fn video_bytes(nodes: &[v1::NodeInfo], replicas: usize) -> Option<u64> {
+    let rooms = rooms_of(nodes);
+    let copies = rooms.len().min(replicas);
+    usable_room_bytes(rooms, replicas)?.checked_div(copies as u64)
+}
+
+/// Lists the room of each node that takes chunks.
+fn rooms_of(nodes: &[v1::NodeInfo]) -> Vec<u64> {
     let is_away =
         |node: &v1::NodeInfo| matches!(node.status(), NodeState::Down | NodeState::Draining);
     let storing =
         nodes.iter().filter(|node| !node.is_removed() && node.weight_milli > 0 && !is_away(node));
-    let room_bytes = usable_room_bytes(storing.filter_map(|node| node.disk_room_bytes).collect())?;
-    let left_s =
-        (u128::from(room_bytes) * u128::from(window.as_secs())).checked_div(grown_bytes.into())?;
-    Some(Duration::from_secs(left_s.try_into().unwrap_or(u64::MAX)))
+    storing.filter_map(|node| node.disk_room_bytes).collect()
 }
 
 pub(crate) fn describe(left: Duration) -> String {
@@ -59,9 +71,9 @@ pub(crate) fn problem(left: Duration) -> Option<Problem> {
 }
 
 /// The room that replicas can fill, given that of each node. No node takes two replicas of a chunk.
-fn usable_room_bytes(mut rooms: Vec<u64>) -> Option<u64> {
+fn usable_room_bytes(mut rooms: Vec<u64>, replicas: usize) -> Option<u64> {
     rooms.sort_unstable();
-    let copies = rooms.len().min(REPLICAS);
+    let copies = rooms.len().min(replicas);
 
     // Whatever the largest nodes take, the others have to hold the remaining replicas.
     let without = |largest: usize| {
@@ -87,7 +99,7 @@ mod tests {
         let usable =
             [&[][..], &[7], &[8_000, 100, 8_000], &[300, 300, 300, 300], &[9_000, 100, 100, 100]];
         assert_eq!(
-            usable.map(|rooms| usable_room_bytes(rooms.to_vec())),
+            usable.map(|rooms| usable_room_bytes(rooms.to_vec(), REPLICAS)),
             [None, Some(7), Some(300), Some(1_200), Some(450)]
         );
     }

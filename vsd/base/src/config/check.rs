@@ -35,6 +35,7 @@ const LOG_TARGETS: &[&str] =
 pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
     let Config {
         file: _,
+        disks,
         node,
         log,
         metadata,
@@ -67,6 +68,10 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
     );
 
     found.check_storage(storage, &config.chunk_dirs());
+    // Unless it lists the disks, a file may describe one before a command adds it, and after one has removed it.
+    if disks.dirs_place.is_some() {
+        found.check_marked_dirs(storage, &config.chunk_dirs());
+    }
     found.check_gateway(gateway);
     found.check_search(search);
     found.check_oidc(oidc);
@@ -328,22 +333,6 @@ impl Findings {
             );
         }
 
-        let marked = [
-            ("storage.plain_dirs", &storage.plain_dirs),
-            ("storage.ssd_dirs", &storage.ssd_dirs),
-            ("storage.hdd_dirs", &storage.hdd_dirs),
-            ("storage.drain_dirs", &storage.drain_dirs),
-            ("storage.disk_names", &storage.disk_names.keys().cloned().collect()),
-        ];
-        for (key, dirs) in marked {
-            for dir in dirs {
-                self.require(
-                    chunk_dirs.contains(dir),
-                    key,
-                    format!("{} is not in storage.dirs", dir.display()),
-                );
-            }
-        }
         for dir in &storage.hdd_dirs {
             self.require(
                 !storage.ssd_dirs.contains(dir),
@@ -367,6 +356,25 @@ impl Findings {
         let intervals = Duration::from_secs(60)..=Duration::from_millis(SCRUB_DEADLINE_MS);
         let why = "must be at least 1min and at most 30d";
         self.require(intervals.contains(&storage.scrub_interval.0), "storage.scrub_interval", why);
+    }
+
+    fn check_marked_dirs(&mut self, storage: &StorageConfig, chunk_dirs: &[PathBuf]) {
+        let marked = [
+            ("storage.plain_dirs", &storage.plain_dirs),
+            ("storage.ssd_dirs", &storage.ssd_dirs),
+            ("storage.hdd_dirs", &storage.hdd_dirs),
+            ("storage.drain_dirs", &storage.drain_dirs),
+            ("storage.disk_names", &storage.disk_names.keys().cloned().collect()),
+        ];
+        for (key, dirs) in marked {
+            for dir in dirs {
+                self.require(
+                    chunk_dirs.contains(dir),
+                    key,
+                    format!("{} is not in storage.dirs", dir.display()),
+                );
+            }
+        }
     }
 
     fn check_copies(&mut self, storage: &StorageConfig, chunk_dirs: &[PathBuf]) {

@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use vsd_core_engine::{copies::dirs::Copies, maintenance::ScrubHours};
 use vsd_core_state::meta::table::{NodeSpec, Role};
 
+use super::disks::{DiskRecord, DiskSources};
 use super::units::{ByteRate, ByteSize, HumanDuration};
 use crate::system::{REACHABLE_HOST, host_name};
 
@@ -38,6 +39,8 @@ pub struct Config {
     /// The file that it was read from.
     #[serde(skip)]
     pub file: Option<PathBuf>,
+    #[serde(skip)]
+    pub disks: DiskSources,
 }
 
 /// The section `[node]`: the node's data directory, roles and addresses.
@@ -592,5 +595,24 @@ impl Config {
         } else {
             self.storage.dirs.clone()
         }
+    }
+
+    /// Returns this configuration with another record of disks.
+    #[must_use]
+    pub fn with_disks(mut self, record: DiskRecord) -> Self {
+        if self.disks.dirs_place.is_none() {
+            self.storage.dirs.clone_from(&record.dirs);
+            self.storage.drain_dirs.clone_from(&record.drain_dirs);
+        }
+        if self.disks.copies_place.is_none() {
+            self.storage.copies = record.copies;
+        }
+        self.disks.record = record;
+        self
+    }
+
+    /// Whether the chunk directories are those of the record.
+    pub fn has_recorded_dirs(&self) -> bool {
+        self.disks.dirs_place.is_none() && !self.disks.record.dirs.is_empty()
     }
 }

@@ -12,6 +12,7 @@ use vsd_core_state::meta::table::SettingName;
 use super::{
     addresses::{ADDRESS_KEYS, RememberedAddresses},
     check::wrong_values,
+    disks::DiskRecord,
     keys::{Config, StorageConfig},
     setup::RememberedSetup,
 };
@@ -48,13 +49,30 @@ impl Config {
         values.add_remembered(&given)?;
 
         let config = Self { file, ..values.to_config()? };
-        let Values { places, mut mistakes, .. } = values;
-        for (key, why) in wrong_values(&config) {
+        let config = values.add_disks(config)?;
+        config.check_with(&values.places, values.mistakes)?;
+        Ok(config)
+    }
+
+    /// Checks a configuration that was changed after it was loaded.
+    ///
+    /// # Errors
+    /// `Config` with every mistake.
+    pub fn check(&self) -> Result<(), Failure> {
+        self.check_with(&BTreeMap::new(), Vec::new())
+    }
+
+    fn check_with(
+        &self,
+        places: &BTreeMap<String, String>,
+        mut mistakes: Vec<String>,
+    ) -> Result<(), Failure> {
+        for (key, why) in wrong_values(self) {
             mistakes.push(format!("{}{key}: {why}", places.get(key).map_or("", String::as_str)));
         }
 
         match &mistakes[..] {
-            [] => Ok(config),
+            [] => Ok(()),
             [only] => Err(config_error(only)),
             all => Err(all
                 .iter()
@@ -182,6 +200,32 @@ impl Values {
             }
         }
         Ok(())
+    }
+
+    /// Gives `config` the recorded disks, as far as no source has set others.
+    fn add_disks(&mut self, mut config: Config) -> Result<Config, Failure> {
+        let place_of = |key: &str| match self.places.get(key)?.trim_end_matches(": ") {
+            "" => Some(format!("--set {key}")),
+            place => Some(place.to_owned()),
+        };
+        if !config.storage.dirs.is_empty() {
+            config.disks.dirs_place = place_of("storage.dirs");
+        } else if !config.storage.drain_dirs.is_empty() {
+            config.disks.dirs_place = place_of("storage.drain_dirs");
+        }
+        if config.storage.copies != 0 {
+            config.disks.copies_place = place_of("storage.copies");
+        }
+
+        let record = DiskRecord::read(&config.node.data_dir)?;
+        let config = config.with_disks(record);
+        if config.has_recorded_dirs() {
+            let place = format!("{}: ", DiskRecord::path(&config.node.data_dir).display());
+            for key in ["storage.dirs", "storage.drain_dirs"] {
+                self.places.insert(key.to_owned(), place.clone());
+            }
+        }
+        Ok(config)
     }
 
     fn add_file(&mut self, path: &Path) -> Result<(), Failure> {
@@ -398,6 +442,23 @@ mod tests {
             assert!(line_of(SAMPLE, &key).is_some(), "config/vsd.toml does not show {key}");
         }
         assert_eq!(toml::from_str::<Config>(&Config::default().to_string()), Ok(Config::default()));
+    }
+
+    #[test]
+    fn recorded_disks_yield_to_those_that_are_set() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let record =
+            DiskRecord { dirs: vec!["/a".into(), "/b".into()], copies: 2, ..Default::default() };
+        record.write(folder.path()).expect("written");
+        let data_dir = [("node.data_dir", folder.path().to_str().expect("it is text"))];
+
+        let recorded = from(SAMPLE, &[], &data_dir).expect("valid");
+        assert_eq!((recorded.storage.dirs, recorded.storage.copies), (record.dirs, 2));
+        assert_eq!(recorded.disks.dirs_place, None);
+
+        let listed = from("[storage]\ndirs = [\"/c\"]\n", &[], &data_dir).expect("valid");
+        assert_eq!((listed.storage.dirs, listed.storage.copies), (vec!["/c".into()], 2));
+        assert!(listed.disks.dirs_place.is_some_and(|place| place.ends_with(":2")));
     }
 
     #[test]

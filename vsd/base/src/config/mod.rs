@@ -1,6 +1,6 @@
 //! The daemon's configuration: a TOML file, overridden by the environment, then by `--set` and
 //! flags. Addresses that `vsd start` was given replace the defaults. Without `--config`, the file is
-//! the one that the data directory remembers.
+//! the one that the data directory remembers. Disks that no source lists come from its [`DiskRecord`].
 //!
 //! Invariants:
 //! - Every key has a default, an environment variable `VSD_SECTION_KEY`, and a line in
@@ -9,12 +9,14 @@
 
 mod addresses;
 mod check;
+mod disks;
 mod keys;
 mod load;
 mod setup;
 mod units;
 
 pub use addresses::{ADDRESS_KEYS, RememberedAddresses};
+pub use disks::{DiskRecord, DiskSources};
 pub use keys::{
     Config, EncoderChoice, JournalMode, LimitsConfig, LogConfig, LogFormat, MediaConfig,
     MetadataConfig, NodeConfig, OidcConfig, SearchConfig, SpeechConfig, StorageConfig,

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use vsd_core_engine::copies::dirs::ReconcilerHost;
 use vsd_meta::Meta;
-use vsd_store::storage::store::ChunkStore;
+use vsd_store::storage::dir_set::DirSet;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The search ends once it has lately read so many more intact chunks than damaged ones.
@@ -17,20 +17,20 @@ const INTACT_SURPLUS: u32 = 8;
 const BACKLOG_MAX: u64 = 1_000;
 
 /// Searches one directory after each failed read. Runs for ever.
-pub(super) async fn keep_searching(meta: &Meta, store: &ChunkStore, at: usize) {
-    let dir = &store.dirs()[at];
+pub(super) async fn keep_searching(meta: &Meta, dirs: &DirSet, at: usize) {
+    let dir = &dirs[at];
     let mut failed_reads = 0;
     loop {
         if dir.stats().corrupt_reads != failed_reads {
-            search(meta, store, at).await;
+            search(meta, dirs, at).await;
             failed_reads = dir.stats().corrupt_reads;
         }
         meta.poller().next_poll(POLL_INTERVAL).await;
     }
 }
 
-async fn search(meta: &Meta, store: &ChunkStore, at: usize) {
-    let dir = &store.dirs()[at];
+async fn search(meta: &Meta, dirs: &DirSet, at: usize) {
+    let dir = &dirs[at];
     let mut surplus = 0;
     let mut after = None;
     while surplus < INTACT_SURPLUS && !dir.is_lost() {
@@ -46,7 +46,7 @@ async fn search(meta: &Meta, store: &ChunkStore, at: usize) {
         }
 
         // The check lists a bad copy as damaged, which is what the census and the reconciler go by.
-        let is_intact = store.check(at, key).await;
+        let is_intact = dirs.check(at, key).await;
         surplus = if is_intact { surplus + 1 } else { surplus.saturating_sub(1) };
     }
 }

@@ -21,19 +21,22 @@ struct Healed {
 
 /// The notes that one directory has on its disk.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct DirNotes {
+pub(crate) struct DirNotes {
     healed_chunks: u64,
     /// Whether the node starts without this directory.
     pub(super) is_retired: bool,
 }
 
 impl DirNotes {
-    /// Continues the count of healed chunks. A damaged file begins it again.
-    pub(super) fn load(dir: &Directory) -> Self {
+    /// Continues the count of healed chunks in a directory that was just opened. A damaged file begins it again.
+    pub(crate) fn load(dir: &Directory) {
         let text = fs::read_to_string(dir.path().join(HEALED_FILE)).unwrap_or_default();
         let Healed { chunks } = toml::from_str(&text).unwrap_or_default();
         dir.counters.healed.fetch_add(chunks, Relaxed);
-        Self { healed_chunks: chunks, is_retired: false }
+    }
+
+    pub(super) fn of(dir: &Directory) -> Self {
+        Self { healed_chunks: dir.counters.healed.load(Relaxed), is_retired: false }
     }
 
     /// Writes what has changed.

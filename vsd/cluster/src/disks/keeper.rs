@@ -1,279 +1,75 @@
-//! The tasks that count copies for `vsctl status`, run the reconciler, and search a mirror for damage.
-//!
-//! They are separate so that a disk which hangs in a rebuild does not freeze the report on it. All
-//! compare counters in memory to learn that nothing has changed, so idle disks sleep.
+//! Keeps the copies on this node's disks, whichever those are at the moment.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::{Arc, Mutex, MutexGuard},
-    time::{Duration, Instant},
-};
+use std::sync::{Arc, Mutex};
 
-use futures::future::join_all;
-use tokio::{
-    task::{block_in_place, spawn_blocking},
-    time::{sleep, timeout},
-};
 use vs_core::{
-    backoff::Backoff,
     id::{AssetId, DirId},
     sync::lock,
 };
 use vs_wire::v1;
-use vsd_base::{boxed, config::StorageConfig, system::local_ms};
-use vsd_core_engine::{
-    copies::{
-        census::Census,
-        dirs::{Copies, LocalDirs},
-        reconcile::{Pass, Permissions},
-    },
-    storage::directories::WritePreference,
-};
-use vsd_core_state::meta::table::SettingName;
+use vsd_base::boxed;
 use vsd_meta::Meta;
 use vsd_store::storage::store::ChunkStore;
 
-use super::{
-    damage_search,
-    dir_notes::DirNotes,
-    report::{VideoCounts, describe, reliable_dirs},
-};
+use super::set_keeper::SetKeeper;
 
-const COUNT_INTERVAL: Duration = Duration::from_secs(1);
-/// After a count, so many times as long passes before the next one.
-const IDLE_PER_COUNT: u32 = 20;
-const IDLE_MAX: Duration = Duration::from_secs(60);
-const DIR_UPDATE_WAIT: Duration = Duration::from_secs(5);
-/// How long a pass that had work waits for the next one at most. The wait doubles up to this.
-const RETRY_DELAY_MAX: Duration = Duration::from_secs(86_400);
-
-/// Counts and restores the copies on this node's disks.
+/// Counts and restores the copies on this node's disks. It begins anew when the disks change.
 #[derive(Debug)]
 pub struct DiskKeeper {
     meta: Meta,
     store: Arc<ChunkStore>,
-    storage: StorageConfig,
-    census: Mutex<Census>,
-    /// `None` until the first count has ended.
-    counts: Mutex<Option<VideoCounts>>,
-    notes: Mutex<Vec<DirNotes>>,
-    /// The directories in which a call of `update_dir` has not returned yet.
-    updating_dirs: Mutex<BTreeSet<usize>>,
-}
-
-/// What of one directory can give the reconciler work.
-#[derive(Debug, PartialEq, Eq)]
-struct DirChanges {
-    written_bytes: u64,
-    damaged: u64,
-    suspect_causes: usize,
-    preference: WritePreference,
-    is_lost: bool,
+    latest: Mutex<Arc<SetKeeper>>,
 }
 
 impl DiskKeeper {
-    pub fn new(meta: Meta, store: Arc<ChunkStore>, storage: StorageConfig) -> Arc<Self> {
-        let notes = Mutex::new(store.dirs().iter().map(DirNotes::load).collect());
-        Arc::new(Self {
-            meta,
-            store,
-            storage,
-            census: Mutex::default(),
-            counts: Mutex::default(),
-            notes,
-            updating_dirs: Mutex::default(),
-        })
+    pub fn new(meta: Meta, store: Arc<ChunkStore>) -> Arc<Self> {
+        let latest = Mutex::new(SetKeeper::new(meta.clone(), store.clone(), store.dirs()));
+        Arc::new(Self { meta, store, latest })
     }
 
     /// Describes the disks, without a call on any.
     pub fn report(&self) -> v1::DisksReport {
-        let notes = lock(&self.notes).clone();
-        let counts = lock(&self.counts).clone();
-        let mut report = describe(&self.store, &notes, counts.as_ref());
-        report.gathers = self.storage.gather;
-
-        // Whoever sorts chunks onto SSDs has chosen single copies that are spread over the disks.
-        if !self.storage.ssd_dirs.is_empty() {
-            report.copies = Some(1);
-            report.scattered_videos = 0;
-        }
-        report
+        self.current().report()
     }
 
     /// Lists the assets that this node would lose with the disk of a directory. This blocks.
     pub fn assets_only_on(&self, dir: DirId) -> Option<Vec<AssetId>> {
-        let dir = self.store.dirs().iter().position(|open| open.id() == dir)?;
-        let census = self.current_census();
-        let sole = census.assets().filter(|(_, copies)| copies.sole_dirs.contains(&dir));
-        Some(sole.map(|(asset, _)| asset).collect())
+        self.current().assets_only_on(dir)
+    }
+
+    /// Whether the counts are current, and the reconciler has found nothing more that it can do.
+    pub fn is_idle(&self) -> bool {
+        self.current().is_idle()
+    }
+
+    /// Whether a chunk in a draining directory may still have to be copied.
+    pub fn needs_drain_copy(&self) -> bool {
+        self.current().needs_drain_copy()
     }
 
     /// Counts again whenever chunks or videos have changed. It runs for ever.
     #[boxed]
     pub async fn keep_counting(self: Arc<Self>) {
-        let mut assets = BTreeMap::new();
-        let mut counted_dirs = Vec::new();
-        let mut counted_entry = None;
-        loop {
-            let began = Instant::now();
-            let reliable_dirs = reliable_dirs(&self.store);
-
-            // Listings wait while the catalog is held, so that must not wait for the census.
-            let dirs = self.changes();
-            if dirs != counted_dirs {
-                assets = block_in_place(|| self.current_census().snapshot());
-                counted_dirs = dirs;
-                counted_entry = None;
-            }
-
-            let entry = Some(self.meta.local().applied().ok());
-            if entry != counted_entry {
-                match self.meta.catalog().await {
-                    Ok((_, catalog)) => {
-                        let counts =
-                            block_in_place(|| VideoCounts::of(&assets, &catalog, reliable_dirs));
-                        *lock(&self.counts) = Some(counts);
-                        counted_entry = entry;
-                    }
-                    Err(failure) => {
-                        tracing::debug!(%failure, "cannot count the copies; will retry")
-                    }
-                }
-                idle_after(began).await;
-            }
-            self.meta.poller().next_poll(COUNT_INTERVAL).await;
-        }
+        self.store.keep_running(|_dirs| self.current().keep_counting()).await;
     }
 
-    /// Runs a pass whenever something has changed. It runs for ever, unless there is one directory.
+    /// Runs a pass whenever something has changed. It runs for ever.
     #[boxed]
     pub async fn keep_reconciling(self: Arc<Self>) {
-        if self.store.dirs().len() < 2 {
-            return;
-        }
-
-        let interval = self.meta.timing().migration_scan;
-        let mut absent_since = None;
-        let mut reconciled = None;
-        let mut retry_at = None;
-        let mut retry_delay = interval;
-        loop {
-            let state = Some((self.changes(), self.permissions(&mut absent_since)));
-            if state != reconciled || retry_at.is_some_and(|at| at <= Instant::now()) {
-                retry_delay = if state == reconciled {
-                    Backoff { first: interval, max: RETRY_DELAY_MAX }.after(retry_delay)
-                } else {
-                    interval
-                };
-                reconciled = state;
-
-                let had_work = self.run_pass(&mut absent_since).await;
-                retry_at = had_work.then(|| Instant::now() + retry_delay);
-            }
-            self.meta.poller().sleep(interval).await;
-        }
+        self.store.keep_running(|_dirs| self.current().keep_reconciling()).await;
     }
 
-    /// Looks for more damage on a disk of a mirror that has shown some. Runs for ever, unless there is no mirror.
+    /// Looks for more damage on a disk of a mirror that has shown some. It runs for ever.
     #[boxed]
     pub async fn keep_searching_damage(self: Arc<Self>) {
-        if self.store.copies() == Copies::Two {
-            let dirs = 0..self.store.dirs().len();
-            join_all(dirs.map(|at| damage_search::keep_searching(&self.meta, &self.store, at)))
-                .await;
+        self.store.keep_running(|_dirs| self.current().keep_searching_damage()).await;
+    }
+
+    fn current(&self) -> Arc<SetKeeper> {
+        let mut latest = lock(&self.latest);
+        if latest.dirs.is_superseded() {
+            *latest = SetKeeper::new(self.meta.clone(), self.store.clone(), self.store.dirs());
         }
+        latest.clone()
     }
-
-    /// Returns whether there was anything to do.
-    async fn run_pass(self: &Arc<Self>, absent_since: &mut Option<Instant>) -> bool {
-        let mut pass = Pass::default();
-        let mut had_work = false;
-        loop {
-            self.update_dirs().await;
-
-            let began = Instant::now();
-            let before = self.changes();
-            let permissions = self.permissions(absent_since);
-            let round = block_in_place(|| {
-                pass.next_round(&*self.store, &self.current_census(), permissions)
-            });
-            let Some(round) = round else { return had_work };
-
-            round.run(&*self.store).await;
-            had_work = true;
-
-            // Rounds that copy nothing are not throttled, and would keep a core busy.
-            if self.changes() == before {
-                idle_after(began).await;
-            }
-        }
-    }
-
-    /// Reads the room that the last round has left, and saves the notes. A disk that hangs is left behind.
-    async fn update_dirs(self: &Arc<Self>) {
-        for (at, view) in self.store.views().into_iter().enumerate() {
-            let is_working = view.is_reliable() && view.preference != WritePreference::Slow;
-            if is_working && lock(&self.updating_dirs).insert(at) {
-                let keeper = self.clone();
-                let update = spawn_blocking(move || keeper.update_dir(at, view.is_draining));
-                let _ = timeout(DIR_UPDATE_WAIT, update).await;
-            }
-        }
-    }
-
-    fn update_dir(&self, at: usize, is_draining: bool) {
-        let dir = &self.store.dirs()[at];
-        dir.refresh();
-
-        let mut notes = lock(&self.notes)[at];
-        if let Err(error) = notes.save(dir, is_draining) {
-            tracing::warn!(path = %dir.path().display(), %error, "cannot write to a chunk directory");
-        }
-        lock(&self.notes)[at] = notes;
-        lock(&self.updating_dirs).remove(&at);
-    }
-
-    /// This blocks.
-    fn current_census(&self) -> MutexGuard<'_, Census> {
-        let mut census = lock(&self.census);
-        census.update(&*self.store);
-        census
-    }
-
-    /// Says what may be done now. `absent_since` remembers since when a disk is away.
-    fn permissions(&self, absent_since: &mut Option<Instant>) -> Permissions {
-        let is_any_absent = !self.store.unusable_dirs().is_empty()
-            || self.store.views().iter().any(|view| view.is_lost);
-        *absent_since = is_any_absent.then(|| absent_since.unwrap_or_else(Instant::now));
-
-        let grace_ms = self.meta.local().view().setting(SettingName::RepairGrace);
-        let grace =
-            Duration::from_millis(grace_ms.unwrap_or(SettingName::RepairGrace.default_value()));
-        Permissions {
-            may_rebuild: absent_since.is_none_or(|since| since.elapsed() >= grace),
-            may_gather: self.storage.gather
-                && !is_any_absent
-                && self.storage.scrub_hours.contains(local_ms()),
-        }
-    }
-
-    fn changes(&self) -> Vec<DirChanges> {
-        let mut changes = Vec::new();
-        for (at, ((_, stats), view)) in
-            self.store.stats().into_iter().zip(self.store.views()).enumerate()
-        {
-            changes.push(DirChanges {
-                written_bytes: stats.written_bytes,
-                damaged: stats.damaged,
-                suspect_causes: self.store.reader(at).suspect_causes(),
-                preference: view.preference,
-                is_lost: view.is_lost,
-            });
-        }
-        changes
-    }
-}
-
-async fn idle_after(work_began: Instant) {
-    sleep((work_began.elapsed() * IDLE_PER_COUNT).min(IDLE_MAX)).await;
 }

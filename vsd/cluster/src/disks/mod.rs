@@ -3,7 +3,8 @@
 //! [`vsd_core_engine::copies`] has the rules.
 
 mod damage_search;
-mod dir_notes;
+pub(crate) mod dir_notes;
 pub mod keeper;
 pub(crate) mod policy;
 mod report;
+mod set_keeper;

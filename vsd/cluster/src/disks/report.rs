@@ -15,7 +15,7 @@ use vsd_core_engine::{
     },
     storage::directories::WritePreference,
 };
-use vsd_store::storage::store::ChunkStore;
+use vsd_store::storage::{dir_set::DirSet, store::ChunkStore};
 
 use super::dir_notes::DirNotes;
 
@@ -30,6 +30,8 @@ pub(super) struct VideoCounts {
     degraded: VideoTally,
     scattered: VideoTally,
     scattered_assets: Vec<u64>,
+    /// Whether a chunk in a draining directory still has to be copied.
+    pub(super) needs_drain_copy: bool,
     /// The copies beyond the first of each chunk.
     extra_copies: u64,
     /// The counts hold only while these are the reliable directories.
@@ -52,6 +54,7 @@ impl VideoCounts {
                 counts.degraded.add(videos, asset.is_pack);
             }
 
+            counts.needs_drain_copy |= copies.needs_drain_copy;
             if asset.spare_members == Some(0) {
                 if copies.is_scattered && videos > 0 {
                     counts.scattered.add(videos, asset.is_pack);
@@ -67,27 +70,28 @@ impl VideoCounts {
     }
 }
 
-pub(super) fn reliable_dirs(store: &ChunkStore) -> Vec<DirId> {
-    store.views().into_iter().filter(DirView::is_reliable).map(|view| view.id).collect()
+pub(super) fn reliable_dirs(dirs: &DirSet) -> Vec<DirId> {
+    dirs.views().into_iter().filter(DirView::is_reliable).map(|view| view.id).collect()
 }
 
 pub(super) fn describe(
     store: &ChunkStore,
+    open: &DirSet,
     notes: &[DirNotes],
     counts: Option<&VideoCounts>,
 ) -> v1::DisksReport {
-    let counts = counts.filter(|counts| counts.reliable_dirs == reliable_dirs(store));
+    let counts = counts.filter(|counts| counts.reliable_dirs == reliable_dirs(open));
 
     let mut dirs = Vec::new();
     let mut chunks = 0;
-    for (at, (dir, view)) in store.dirs().iter().zip(store.views()).enumerate() {
+    for (at, (dir, view)) in open.iter().zip(open.views()).enumerate() {
         let stats = dir.stats();
         chunks += stats.chunks;
         dirs.push(v1::DirReport {
             id: dir.id().0,
             path: dir.path().display().to_string(),
-            disk: store.topology().places[at].disk_name.clone(),
-            is_disk_unknown: !store.topology().places[at].is_identified,
+            disk: open.topology().places[at].devices.name(),
+            is_disk_unknown: !open.topology().places[at].devices.is_identified,
             failure_domain: view.disk.0 as u64,
             state: state_of(&view, notes[at]).into(),
             total_bytes: view.capacity_bytes,
@@ -103,9 +107,14 @@ pub(super) fn describe(
             },
         });
     }
-    for absent in store.unusable_dirs() {
+    for absent in open.unusable() {
         let path = absent.path.display().to_string();
-        dirs.push(v1::DirReport { path, state: DiskState::Absent.into(), ..Default::default() });
+        dirs.push(v1::DirReport {
+            id: absent.id.map_or(0, |id| id.0),
+            path,
+            state: DiskState::Absent.into(),
+            ..Default::default()
+        });
     }
 
     let chunk_bytes: u64 = dirs.iter().map(|dir| dir.chunk_bytes).sum();
@@ -114,7 +123,7 @@ pub(super) fn describe(
         / u128::from(chunks.max(1));
     v1::DisksReport {
         dirs,
-        copies: Some(store.copies())
+        copies: Some(open.copies())
             .filter(|copies| *copies != Copies::Unset)
             .map(|copies| copies.count() as u64),
         is_counted: counts.is_some(),
@@ -122,7 +131,7 @@ pub(super) fn describe(
         scattered_videos: counted.scattered.count(),
         scattered_assets: counted.scattered_assets,
         mirror_bytes: mirror_bytes.try_into().unwrap_or(chunk_bytes),
-        gathers: false,
+        gathers: open.storage().gather,
     }
 }
 

@@ -13,7 +13,8 @@
 
 use std::{
     fs::File,
-    path::{Path, PathBuf},
+    path::{Path, PathBuf, absolute},
+    sync::Arc,
     time::Duration,
 };
 
@@ -22,137 +23,155 @@ use uuid::Uuid;
 use vs_client::cli::complete_hint;
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::{DirId, NodeId},
+    id::DirId,
 };
-use vsd_base::{
-    boxed,
-    config::{Config, node_spec},
-};
+use vsd_base::config::{Config, node_spec};
 use vsd_core_engine::storage::{Disk, EngineConfig, OpenError, cipher::KeyRing};
-use vsd_core_state::meta::{
-    Command, View,
-    table::{DirRecord, DirSpec, DirState, NodeSpec, Response},
-};
+use vsd_core_state::meta::table::{DirRecord, DirState};
 use vsd_meta::{
     Meta,
     service::{MetaError, StateRead},
 };
 use vsd_store::storage::{
+    dir_set::{Arrangement, UnusableDir},
     directory::{DirLimits, Directory},
     disk::RealDisk,
     identity::{ClaimError, ClaimedDir, DirOwner},
     key_file::{LOST_KEY_HINT, keys_of_dir},
-    store::{ChunkStore, UnusableDir},
+    store::ChunkStore,
     topology::Topology,
 };
 
-use super::{data_dir::DataDir, forgotten_dirs::check_none_forgotten, setup};
-use crate::disks::policy::MetaPolicy;
+use super::{
+    forgotten_dirs::check_none_forgotten,
+    registration::{NodeRegistration, registered_dirs},
+    setup,
+};
+use crate::disks::{dir_notes::DirNotes, policy::MetaPolicy};
 
 /// How long a node that starts waits for a quorum before it serves without one what it has.
 const QUORUM_TIMEOUT: Duration = Duration::from_secs(10);
 const RETRY_DELAY: Duration = Duration::from_millis(50);
-const REGISTER_RETRY_DELAY: Duration = Duration::from_millis(500);
 
 /// Opens the disk of a directory, and keeps its lock for as long as it is used.
-pub type OpenDisk<'a> = dyn Fn(&Path, Flock<File>) -> RealDisk + Sync + 'a;
+pub type OpenDisk = dyn Fn(&Path, Flock<File>) -> RealDisk + Send + Sync;
 
-/// What this node has registered of itself and its directories.
-#[derive(Clone, Debug)]
-pub struct NodeRegistration {
-    node: NodeId,
-    spec: NodeSpec,
-    dirs: Vec<(DirId, DirSpec)>,
-    /// Set until the cluster knows of this start: the directories that are served as healthy.
-    unregistered_dirs: Option<Vec<Uuid>>,
+/// Brings chunk directories into use, at a start and while the node runs. Its calls block.
+pub(crate) struct DirOpener<'a> {
+    config: &'a Config,
+    keys: &'a KeyRing,
+    open_disk: &'a OpenDisk,
+    /// The directories that were refused so far.
+    pub(crate) unusable: Vec<UnusableDir>,
 }
 
-impl NodeRegistration {
-    /// Reports a start without a quorum, and failed syncs. Returns false if the cluster knows of a
-    /// fault in a directory that is served as healthy.
-    #[boxed]
-    pub async fn report_changes(
-        &mut self,
-        meta: &Meta,
-        failed: Vec<(DirId, String)>,
-    ) -> Result<bool, Failure> {
-        if let Some(served_as_healthy) = self.unregistered_dirs.clone() {
-            self.register(meta).await?;
-            let known = registered_dirs(&meta.read().await?.view(), self.node)?;
-            self.unregistered_dirs = None;
-            if known
-                .iter()
-                .any(|dir| served_as_healthy.contains(&dir.key) && dir.uncleared_fault().is_some())
-            {
-                return Ok(false);
-            }
-        }
-
-        self.report_faults(meta, failed).await?;
-        Ok(true)
+impl<'a> DirOpener<'a> {
+    pub(crate) fn new(config: &'a Config, keys: &'a KeyRing, open_disk: &'a OpenDisk) -> Self {
+        Self { config, keys, open_disk, unusable: Vec::new() }
     }
 
-    /// Reports directories whose sync has failed since the last report.
-    async fn report_faults(
+    /// Claims those of `paths` that exist and are this node's, and are no copy of an `open` directory.
+    pub(crate) fn claim(
         &mut self,
-        meta: &Meta,
-        failed: Vec<(DirId, String)>,
-    ) -> Result<(), Failure> {
-        let mut updated = self.clone();
-        for (failed, why) in failed {
-            let dir = updated.dirs.iter_mut().find(|(dir, _)| *dir == failed);
-            if let Some((_, spec)) = dir {
-                spec.fault.get_or_insert(why);
-            }
-        }
+        paths: &[PathBuf],
+        owner: &DirOwner<'_>,
+        open: &[Arc<Directory>],
+    ) -> Vec<ClaimedDir> {
+        let key_of = |dir: &Directory| owner.known.iter().find(|known| known.id == dir.id());
+        let mut in_use: Vec<_> =
+            open.iter().filter_map(|dir| Some((key_of(dir)?.key, dir.path().to_owned()))).collect();
 
-        if updated.dirs != self.dirs {
-            updated.register(meta).await?;
-            *self = updated;
-        }
-        Ok(())
-    }
-
-    async fn register_with_retry(&self, meta: &Meta) -> Result<Vec<DirId>, Failure> {
-        let mut has_warned = false;
-        loop {
-            match self.register(meta).await {
-                Err(failure) if failure.code.is_retryable() => {
-                    if !has_warned {
-                        has_warned = true;
-                        tracing::warn!(
-                            %failure,
-                            "waiting until the cluster has registered this node's chunk \
-                             directories"
-                        );
-                    }
-                    tokio::time::sleep(REGISTER_RETRY_DELAY).await;
+        let mut all = Vec::new();
+        for path in paths {
+            let claimed = owner.claim(path, self.config.storage.dirs.is_empty());
+            match claimed.and_then(|claimed| self.check_key(claimed, &in_use)) {
+                Ok(claimed) => {
+                    in_use.push((claimed.identity.key, claimed.path.clone()));
+                    all.push(claimed);
                 }
-                answer => return answer,
+                Err(why) => self.refuse(path, owner.known, why.to_string()),
             }
         }
+        all
     }
 
-    /// Keeps only the `claimed` directories, and remembers that the cluster has not heard of this
-    /// start yet.
-    fn defer(&mut self, claimed: &[ClaimedDir]) {
-        self.dirs.retain(|(_, dir)| claimed.iter().any(|claimed| claimed.identity.key == dir.key));
-        self.unregistered_dirs = Some(self.dirs.iter().map(|(_, dir)| dir.key).collect());
+    fn check_key(
+        &self,
+        claimed: ClaimedDir,
+        in_use: &[(Uuid, PathBuf)],
+    ) -> Result<ClaimedDir, ClaimError> {
+        let key = claimed.identity.key;
+        if let Some((_, other)) = in_use.iter().find(|(other, _)| *other == key) {
+            return Err(ClaimError::Copy(other.clone()));
+        }
+        if self.config.has_recorded_dirs() && is_removed(self.config, key) {
+            return Err(ClaimError::Removed(claimed.path));
+        }
+        Ok(claimed)
     }
 
-    async fn register(&self, meta: &Meta) -> Result<Vec<DirId>, Failure> {
-        // This records the node's address too.
-        meta.check_no_twin().await?;
+    /// Opens claimed directories under the ids that they were given. `known` has their faults.
+    pub(crate) fn open(
+        &mut self,
+        claimed: Vec<ClaimedDir>,
+        ids: &[DirId],
+        known: &[DirRecord],
+    ) -> Vec<Arc<Directory>> {
+        let mut dirs = Vec::new();
+        for (mut claimed, id) in claimed.into_iter().zip(ids) {
+            let path = claimed.path.clone();
+            let key = claimed.identity.key;
+            let has_fault = known
+                .iter()
+                .any(|dir| dir.key == key && matches!(dir.state, DirState::ReadOnly { .. }));
 
-        let dirs = self.dirs.iter().map(|(_, dir)| dir.clone()).collect();
-        let update = Command::NodeUpdate { node: self.node, spec: self.spec.clone(), dirs };
-        match meta.propose(update).await?.into_result()? {
-            Response::Node { dirs, .. } => Ok(dirs),
-            other => {
-                Err(Failure::new(ErrorCode::Internal, format!("unexpected response: {other:?}")))
+            let assigned = assign_dir_id(&mut claimed, *id).map_err(|why| why.to_string());
+            let opened = assigned.and_then(|is_marker_removed| {
+                self.open_dir(claimed, *id, has_fault || !is_marker_removed).map_err(why_not_opened)
+            });
+            match opened {
+                Ok(dir) => {
+                    DirNotes::load(&dir);
+                    dirs.push(Arc::new(dir));
+                }
+                Err(why) => self.refuse(&path, known, why),
             }
         }
+        dirs
     }
+
+    fn open_dir(
+        &self,
+        claimed: ClaimedDir,
+        id: DirId,
+        failed_fsync: bool,
+    ) -> Result<Directory, OpenError> {
+        let storage = &self.config.storage;
+        let disk = (self.open_disk)(&claimed.path, claimed.lock);
+        let options = EngineConfig {
+            failed_fsync,
+            full_percent: storage.full_percent,
+            keys: keys_of_dir(storage, self.keys, &claimed.path),
+            ..EngineConfig::new(id, rand::random())
+                .scaled_to(disk.space().map_or(u64::MAX, |space| space.total))
+        };
+        let limits = DirLimits::new(storage.warn_percent.min(storage.full_percent));
+        Directory::open(disk, &claimed.path, options, limits)
+    }
+
+    /// Leaves a directory out, for a reason that `vsctl status` shows.
+    pub(crate) fn refuse(&mut self, path: &Path, known: &[DirRecord], why: String) {
+        tracing::error!(path = %path.display(), why, "a chunk directory is not in use");
+        let path = absolute(path).unwrap_or_else(|_| path.to_owned());
+
+        let was_here = known.iter().filter(|dir| Path::new(&dir.path) == path);
+        let id = was_here.filter(|dir| !is_removed(self.config, dir.key)).map(|dir| dir.id).max();
+        self.unusable.push(UnusableDir { path, id, why });
+    }
+}
+
+fn is_removed(config: &Config, key: Uuid) -> bool {
+    config.disks.record.removed_keys.contains(&key.to_string())
 }
 
 /// Opens every configured chunk directory that can be used.
@@ -161,26 +180,26 @@ impl NodeRegistration {
 /// When none can be used, or the cluster refuses to register them.
 pub async fn open_storage_dirs(
     config: &Config,
-    data: &DataDir,
     meta: &Meta,
     keys: &KeyRing,
-    open_disk: &OpenDisk<'_>,
+    open_disk: &OpenDisk,
 ) -> Result<(ChunkStore, NodeRegistration), Failure> {
-    let node = data.identity.node;
+    let node = meta.node();
     let state = latest_state(meta).await?;
-    let mut unusable = Vec::new();
     let known_here = registered_dirs(&state.view(), node)?;
-    check_none_forgotten(config, &known_here)?;
-    setup::check_dirs_not_forgotten(config, &known_here)?;
-    let mut claimed = claim_dirs(config, data, &known_here, &mut unusable);
+    let mut wanted = known_here.clone();
+    wanted.retain(|dir| !is_removed(config, dir.key));
+    check_none_forgotten(config, &wanted)?;
+    setup::check_dirs_not_forgotten(config, &wanted)?;
 
-    // The ids are placeholders until the cluster, or else this node's state, has given them.
+    let mut opener = DirOpener::new(config, keys, open_disk);
+    let owner = DirOwner { cluster: meta.cluster_id(), node, known: &known_here };
+    let mut claimed = opener.claim(&config.chunk_dirs(), &owner, &[]);
+
     let id = |claimed: &ClaimedDir| {
         known_here.iter().find(|dir| dir.key == claimed.identity.key).map(|dir| dir.id)
     };
-    let dirs = claimed.iter().map(|claimed| (DirId(0), dir_spec(claimed))).collect();
-    let mut registration =
-        NodeRegistration { node, spec: node_spec(config), dirs, unregistered_dirs: None };
+    let mut registration = NodeRegistration::new(node, node_spec(config), &claimed);
     let all_are_new = !claimed.is_empty() && claimed.iter().all(|claimed| id(claimed).is_none());
     let answer = if all_are_new {
         registration.register_with_retry(meta).await
@@ -191,23 +210,14 @@ pub async fn open_storage_dirs(
         Ok(ids) => ids,
         // There is no quorum or no stable leader.
         Err(failure) if failure.code.is_retryable() => {
-            drop_new_dirs(&mut claimed, &known_here, &mut unusable);
+            drop_new_dirs(&mut claimed, &known_here, &mut opener);
             registration.defer(&claimed);
             tracing::warn!(why = failure.what, "no quorum: serving chunks based on local state");
             claimed.iter().filter_map(id).collect()
         }
         Err(failure) => return Err(failure),
     };
-    for ((id, dir), given) in registration.dirs.iter_mut().zip(&ids) {
-        *id = *given;
-        dir.fault_cleared = false;
-    }
-
-    let assigned = claimed
-        .iter_mut()
-        .zip(&ids)
-        .map(|(claimed, id)| assign_dir_id(claimed, *id))
-        .collect::<Vec<_>>();
+    registration.set_ids(&ids);
 
     // The registration may have changed the state.
     let state =
@@ -219,25 +229,10 @@ pub async fn open_storage_dirs(
         });
     }
 
-    let failed_fsync = |key: Uuid| {
-        known.iter().any(|dir| dir.key == key && matches!(dir.state, DirState::ReadOnly { .. }))
-    };
     let claimed_count = claimed.len();
-    let mut dirs = Vec::new();
-    for ((claimed, assigned), id) in claimed.into_iter().zip(assigned).zip(ids) {
-        let path = claimed.path.clone();
-        let opened = assigned.map_err(|why| why.to_string()).and_then(|is_marker_removed| {
-            let failed_fsync = failed_fsync(claimed.identity.key) || !is_marker_removed;
-            open_dir(config, claimed, id, failed_fsync, keys, open_disk).map_err(why_not_opened)
-        });
-        match opened {
-            Ok(dir) => dirs.push(dir),
-            Err(why) => report_unusable(&mut unusable, path, why),
-        }
-    }
-
+    let dirs = opener.open(claimed, &ids, &known);
     if dirs.is_empty() {
-        return Err(all_unusable(unusable));
+        return Err(all_unusable(opener.unusable));
     }
 
     // This comes second, since an encrypted directory can name the key that it needs.
@@ -250,7 +245,7 @@ pub async fn open_storage_dirs(
             registration.register(meta).await?;
         }
     }
-    let store = assemble_store(config, meta, dirs, unusable)?;
+    let store = assemble_store(config, meta, dirs, opener.unusable)?;
 
     // A node on a full disk must still start.
     if let Err(failure) = setup::remember(config) {
@@ -262,27 +257,24 @@ pub async fn open_storage_dirs(
 fn assemble_store(
     config: &Config,
     meta: &Meta,
-    dirs: Vec<Directory>,
+    open: Vec<Arc<Directory>>,
     unusable: Vec<UnusableDir>,
 ) -> Result<ChunkStore, Failure> {
-    let paths: Vec<_> = dirs.iter().map(|dir| dir.path().to_owned()).collect();
+    let paths: Vec<_> = open.iter().map(|dir| dir.path().to_owned()).collect();
     let topology = Topology::detect(&config.storage, &paths)?;
 
-    let store = ChunkStore::new(dirs, unusable).map_err(|error| no_usable_dir().because(error))?;
-    Ok(store.with_placement(topology, Box::new(MetaPolicy(meta.clone()))))
+    let arrangement = Arrangement { open, unusable, topology, storage: config.storage.clone() };
+    ChunkStore::new(arrangement, Some(Box::new(MetaPolicy(meta.clone()))))
+        .map_err(|error| no_usable_dir().because(error))
 }
 
 /// Removes the directories that the cluster has not registered from `claimed`, and reports them.
-fn drop_new_dirs(
-    claimed: &mut Vec<ClaimedDir>,
-    known: &[DirRecord],
-    unusable: &mut Vec<UnusableDir>,
-) {
+fn drop_new_dirs(claimed: &mut Vec<ClaimedDir>, known: &[DirRecord], opener: &mut DirOpener<'_>) {
     claimed.retain(|claimed| {
         let is_known = known.iter().any(|dir| dir.key == claimed.identity.key);
         if !is_known {
             let why = "it is new, and a quorum is needed to register it".to_owned();
-            report_unusable(unusable, claimed.path.clone(), why);
+            opener.refuse(&claimed.path, known, why);
         }
         is_known
     });
@@ -298,37 +290,12 @@ fn why_not_opened(why: OpenError) -> String {
 }
 
 /// The failure of a node without a usable directory, with the reason for each directory.
-fn all_unusable(unusable: Vec<UnusableDir>) -> Failure {
+pub(crate) fn all_unusable(unusable: Vec<UnusableDir>) -> Failure {
     let mut failure = no_usable_dir();
-    for UnusableDir { path, why } in unusable {
+    for UnusableDir { path, why, .. } in unusable {
         failure = failure.because(format!("{}: {why}", path.display()));
     }
     failure
-}
-
-/// Claims the configured directories that exist and are this node's.
-fn claim_dirs(
-    config: &Config,
-    data: &DataDir,
-    known: &[DirRecord],
-    unusable: &mut Vec<UnusableDir>,
-) -> Vec<ClaimedDir> {
-    let owner = DirOwner { cluster: data.identity.cluster, node: data.identity.node, known };
-    let mut all: Vec<ClaimedDir> = Vec::new();
-    let is_default = config.storage.dirs.is_empty();
-    for path in config.chunk_dirs() {
-        let claimed = owner.claim(&path, is_default).and_then(|claimed| {
-            match all.iter().find(|other| other.identity.key == claimed.identity.key) {
-                Some(other) => Err(ClaimError::Copy(other.path.clone())),
-                None => Ok(claimed),
-            }
-        });
-        match claimed {
-            Ok(claimed) => all.push(claimed),
-            Err(why) => report_unusable(unusable, path, why.to_string()),
-        }
-    }
-    all
 }
 
 /// Stores the cluster's id in a directory. False if its `fsck.toml` cannot be removed: it would
@@ -350,36 +317,6 @@ fn assign_dir_id(claimed: &mut ClaimedDir, id: DirId) -> Result<bool, ClaimError
     Ok(removed.is_ok())
 }
 
-fn open_dir(
-    config: &Config,
-    claimed: ClaimedDir,
-    id: DirId,
-    failed_fsync: bool,
-    keys: &KeyRing,
-    open_disk: &OpenDisk<'_>,
-) -> Result<Directory, OpenError> {
-    let disk = open_disk(&claimed.path, claimed.lock);
-    let options = EngineConfig {
-        failed_fsync,
-        full_percent: config.storage.full_percent,
-        keys: keys_of_dir(&config.storage, keys, &claimed.path),
-        ..EngineConfig::new(id, rand::random())
-            .scaled_to(disk.space().map_or(u64::MAX, |space| space.total))
-    };
-    let limits = DirLimits::new(config.storage.warn_percent.min(config.storage.full_percent));
-    Directory::open(disk, &claimed.path, options, limits)
-}
-
-fn dir_spec(claimed: &ClaimedDir) -> DirSpec {
-    let path = claimed.path.to_string_lossy().into_owned();
-    DirSpec { key: claimed.identity.key, path, fault: None, fault_cleared: claimed.fault_cleared }
-}
-
-/// The node's directories as the cluster knows them.
-fn registered_dirs(view: &View<'_>, node: NodeId) -> Result<Vec<DirRecord>, Failure> {
-    Ok(view.dirs_of(node).map_err(MetaError::from)?)
-}
-
 /// The cluster's state, or without a quorum this node's.
 async fn latest_state(meta: &Meta) -> Result<StateRead, Failure> {
     let until = tokio::time::Instant::now() + QUORUM_TIMEOUT;
@@ -391,11 +328,6 @@ async fn latest_state(meta: &Meta) -> Result<StateRead, Failure> {
             Err(_) => return Ok(meta.stale().state),
         }
     }
-}
-
-fn report_unusable(unusable: &mut Vec<UnusableDir>, path: PathBuf, why: String) {
-    tracing::error!(path = %path.display(), why, "a chunk directory is not in use");
-    unusable.push(UnusableDir { path, why });
 }
 
 fn no_usable_dir() -> Failure {

@@ -7,6 +7,7 @@
 //! | `tls.toml`, `authority.pem` | the cluster's certificate authority, with and without its key |
 //! | `admin.token` | the first token, unless it was shown on a terminal |
 //! | `addresses.toml` | the addresses that `vsd start` was given |
+//! | `disks.toml` | the disks that `vsd init --disk` and `vsctl disk` have set |
 //! | `setup.toml` | the configuration file, the chunk directories and the use of a key at the last start |
 //! | `vsd.log`, `vsd.log.1` | the log of a node that `vsd start` has started |
 //! | `upgrade.ms` | a command version, and for how long all nodes have been ready for it |

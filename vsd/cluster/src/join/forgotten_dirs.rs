@@ -12,7 +12,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     text::shell_quote_path,
 };
-use vsd_base::config::Config;
+use vsd_base::config::{Config, DiskRecord};
 use vsd_core_engine::storage::RECORDS_START;
 use vsd_core_state::meta::table::DirRecord;
 use vsd_store::storage::identity::{DirIdentity, IS_RETIRED};
@@ -75,10 +75,12 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
         None => format!("cp -a {from} NEW_DIR, and add NEW_DIR to storage.dirs"),
     };
 
-    let how_to_keep = if config.storage.dirs.is_empty() {
-        "pass the node's configuration file with --config, or set"
+    let how_to_keep = if config.has_recorded_dirs() {
+        format!("set in {}", DiskRecord::path(&config.node.data_dir).display())
+    } else if config.storage.dirs.is_empty() {
+        "pass the node's configuration file with --config, or set under [storage]".to_owned()
     } else {
-        "set"
+        "set under [storage]".to_owned()
     };
 
     Err(Failure::new(
@@ -89,7 +91,7 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
     .because(format!("to retire it, move its data: {how_to_move}"))
     .because("to empty it onto the other disks, list it in storage.dirs and in storage.drain_dirs")
     .because(format!("to discard its chunks, if other nodes have copies: touch {retired}"))
-    .hint(format!("to keep using it, {how_to_keep} under [storage]: dirs = {line}")))
+    .hint(format!("to keep using it, {how_to_keep}: dirs = {line}")))
 }
 
 /// For two directories with one key: checks that `copy`, which is new to the node, has all of

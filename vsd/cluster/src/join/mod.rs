@@ -8,6 +8,7 @@ pub mod first_start;
 mod forgotten_dirs;
 pub mod marker;
 pub mod recovery_method;
+pub mod registration;
 pub mod replacement;
 pub mod request;
 pub mod setup;

@@ -4,7 +4,7 @@
 //! passed that journal and was purged, the positions alone look consistent. But a directory cannot be
 //! further than the log was at the first start that it missed, so that position is recorded.
 
-use std::{collections::BTreeMap, fs, io, path::Path};
+use std::{collections::BTreeMap, fs, io, path::Path, sync::Arc};
 
 use uuid::Uuid;
 use vs_core::error::Failure;
@@ -17,7 +17,7 @@ use vsd_meta::{
     Meta,
     raft::rollback::{Rollback, Witness},
 };
-use vsd_store::storage::store::ChunkStore;
+use vsd_store::storage::directory::Directory;
 
 use super::survey::DiskSurvey;
 
@@ -26,15 +26,15 @@ const FILE: &str = "absent-dirs.toml";
 /// The highest position that each absent directory can have, by its key.
 type Bounds = BTreeMap<Uuid, LogPosition>;
 
-/// Records the directories that a sole voter has started without. It must precede the first write of
-/// the journal.
-pub fn record(meta_dir: &Path, meta: &Meta, store: &ChunkStore) -> Result<(), Failure> {
+/// Records the directories that a sole voter runs without. It must precede the first write of the
+/// journal into any of the `open` ones.
+pub fn record(meta_dir: &Path, meta: &Meta, open: &[Arc<Directory>]) -> Result<(), Failure> {
     let earlier = read(meta_dir);
     let now = meta.committed()?.position();
 
     let mut bounds = Bounds::new();
     for known in meta.local().view().dirs_of(meta.node())? {
-        let is_open = store.dirs().iter().any(|dir| dir.id() == known.id);
+        let is_open = open.iter().any(|dir| dir.id() == known.id);
         if meta.is_only_voter() && !is_open {
             bounds.insert(known.key, earlier.get(&known.key).copied().unwrap_or(now));
         }

@@ -31,9 +31,9 @@ const VERIFY_INTERVAL: Duration = Duration::from_secs(86_400);
 const FAILURE_BACKOFF: Duration = Duration::from_secs(60);
 
 /// The journal's part of one chunk directory.
-pub(super) struct Holder<'a> {
-    pub(super) dir: &'a Directory,
-    place: &'a DirPlace,
+pub(super) struct Holder {
+    pub(super) dir: Arc<Directory>,
+    pub(super) place: DirPlace,
     /// The lock is held during a call on the disk, which may outlast its timeout.
     writer: Arc<Mutex<JournalWriter<RealDisk>>>,
     /// The length of its journal files.
@@ -54,18 +54,18 @@ pub(super) struct Holder<'a> {
     has_old_stamp: bool,
 }
 
-impl<'a> Holder<'a> {
+impl Holder {
     pub(super) async fn open(
-        dir: &'a Directory,
-        place: &'a DirPlace,
+        dir: &Arc<Directory>,
+        place: &DirPlace,
         owner: JournalOwner,
         keys: KeyRing,
     ) -> Self {
         let writer =
             JournalWriter::new(RealDisk::new(dir.path(), None), owner, keys, rand::random());
         let mut holder = Self {
-            dir,
-            place,
+            dir: dir.clone(),
+            place: place.clone(),
             writer: Arc::new(Mutex::new(writer)),
             stored_bytes: 0,
             verified_at: None,
@@ -189,7 +189,7 @@ impl<'a> Holder<'a> {
     pub(super) async fn stamp(&mut self, position: LogPosition) {
         let chunk_bytes = self.dir.stats().written_bytes;
         let is_due = self.has_old_stamp || chunk_bytes != self.stamped_at_bytes;
-        if !is_due || !self.takes_writes() {
+        if !is_due || !self.takes_writes() || self.dir.is_gone() {
             return;
         }
 

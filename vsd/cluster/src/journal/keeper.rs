@@ -32,7 +32,7 @@ use vsd_meta::{
         journal_barrier::{JournalMark, JournalProgress},
     },
 };
-use vsd_store::storage::store::ChunkStore;
+use vsd_store::storage::{dir_set::DirSet, store::ChunkStore};
 
 use super::{
     given_up::keeper::GivenUpKeeper,
@@ -64,37 +64,24 @@ impl JournalKeeper {
         store: Arc<ChunkStore>,
         keys: KeyRing,
         key_files: KeyFiles,
-        given_up: &GivenUpKeeper,
+        given_up: Arc<GivenUpKeeper>,
     ) -> Self {
         let stop = CancellationToken::new();
         let stopped = stop.clone();
-        let config = config.clone();
-        let unarchived = given_up.unarchived_dirs();
-
-        let task = tokio::spawn(async move {
-            let owner = JournalOwner { cluster: meta.cluster_id(), node: meta.node() };
-            let placed = store.dirs().iter().zip(&store.topology().places);
-            let holders = placed.map(|(dir, place)| Holder::open(dir, place, owner, keys.clone()));
-            let holders = join_all(holders).await;
-            for holder in holders.iter().filter(|it| unarchived.contains(it.dir.path())) {
-                holder.spare_existing().await;
-            }
-
-            let task = KeeperTask {
-                holders,
-                context: NodeContext {
-                    key_files,
-                    config: config.to_string(),
-                    is_sole_voter: false,
-                },
-                progress: JournalProgress::default(),
-                written_at: None,
-                is_ended: false,
-                config,
-                meta,
-            };
-            task.run(&stopped).await;
-        });
+        let task = KeeperTask {
+            config: config.clone(),
+            meta,
+            dirs: store.dirs(),
+            store,
+            keys,
+            given_up,
+            holders: Vec::new(),
+            context: NodeContext { key_files, config: String::new(), is_sole_voter: false },
+            progress: JournalProgress::default(),
+            written_at: None,
+            is_ended: false,
+        };
+        let task = tokio::spawn(async move { task.run(&stopped).await });
         Self { stop, task }
     }
 
@@ -108,10 +95,15 @@ impl JournalKeeper {
     }
 }
 
-struct KeeperTask<'a> {
+struct KeeperTask {
     config: Config,
     meta: Meta,
-    holders: Vec<Holder<'a>>,
+    store: Arc<ChunkStore>,
+    keys: KeyRing,
+    given_up: Arc<GivenUpKeeper>,
+    /// The directories that `holders` were made for.
+    dirs: Arc<DirSet>,
+    holders: Vec<Holder>,
     context: NodeContext,
     progress: JournalProgress,
     /// When the journal was last written. `None` if the next round has to write it.
@@ -119,13 +111,18 @@ struct KeeperTask<'a> {
     is_ended: bool,
 }
 
-impl KeeperTask<'_> {
+impl KeeperTask {
     async fn run(mut self, stop: &CancellationToken) {
         let mut applied = self.meta.watch_applied();
         let mut demand = self.meta.journal_barrier().demand.subscribe();
         let mut read_backs = self.meta.journal_barrier().read_back_requests.subscribe();
         let mut erasures = self.meta.journal_barrier().erasure_requests.subscribe();
+        self.follow_dirs().await;
         loop {
+            if self.dirs.is_superseded() {
+                self.follow_dirs().await;
+            }
+
             let is_last = stop.is_cancelled();
             let demanded = if is_last { u64::MAX } else { *demand.borrow_and_update() };
             applied.mark_unchanged();
@@ -158,9 +155,42 @@ impl KeeperTask<'_> {
                 _ = demand.changed(), if follows_log => {}
                 _ = read_backs.changed() => {}
                 _ = erasures.changed() => {}
+                () = self.dirs.wait_until_superseded() => {}
                 () = self.meta.poller().sleep(if has_failed { RETRY_DELAY } else { BEAT }) => {}
                 () = stop.cancelled() => {}
             }
+        }
+    }
+
+    /// Takes over the store's present directories, and has the next round record them in the journal.
+    async fn follow_dirs(&mut self) {
+        self.dirs = self.store.dirs();
+        self.config.storage = self.dirs.storage().clone();
+        self.context.config = self.config.to_string();
+        self.written_at = None;
+        self.is_ended = false;
+
+        let owner = JournalOwner { cluster: self.meta.cluster_id(), node: self.meta.node() };
+        let mut earlier = std::mem::take(&mut self.holders);
+        let mut opening = Vec::new();
+        for (dir, place) in self.dirs.placed() {
+            let known = earlier.iter().position(|holder| Arc::ptr_eq(&holder.dir, dir));
+            match known {
+                Some(at) => {
+                    let mut holder = earlier.remove(at);
+                    holder.place = place.clone();
+                    self.holders.push(holder);
+                }
+                None => opening.push(Holder::open(dir, place, owner, self.keys.clone())),
+            }
+        }
+
+        let unarchived = self.given_up.unarchived_dirs();
+        for holder in join_all(opening).await {
+            if unarchived.contains(holder.dir.path()) {
+                holder.spare_existing().await;
+            }
+            self.holders.push(holder);
         }
     }
 

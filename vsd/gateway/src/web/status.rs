@@ -3,6 +3,7 @@
 
 use axum::extract::State;
 use maud::{Markup, html};
+use vs_core::text::copies_on_disks;
 use vs_core::{id::JobId, text::counted, unit::human_bytes};
 use vs_json::{
     cluster::fault_tolerance,
@@ -50,7 +51,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
             h2 { "Details" }
             .tiles {
                 (videos_tile(&status))
-                (tile("Disk usage", &human_bytes(status.physical_bytes), "across all machines"))
+                (usage_tile(&status))
                 (consensus_tile(&cluster))
                 (chunks_tile(repair.as_ref()))
                 (survival_tile(&status))
@@ -106,8 +107,26 @@ fn consensus_tile(cluster: &v1::ClusterState) -> Markup {
     tile("Consensus", &leader, &format!("term {} · {}", cluster.term, fault_tolerance(cluster)))
 }
 
+fn usage_tile(status: &v1::StatusResponse) -> Markup {
+    let note = match status.space.and_then(|space| space.room_bytes) {
+        Some(room) => format!("{} more video fits", human_bytes(room)),
+        None => "across all machines".to_owned(),
+    };
+    tile("Disk usage", &human_bytes(status.physical_bytes), &note)
+}
+
 fn survival_tile(status: &v1::StatusResponse) -> Markup {
     let Some(losses) = status.survivable_losses else { return html! {} };
+    if let Some(copies) = vs_wire::disk_copies(&status.nodes).map(u64::from)
+        && status.videos_at_risk == 0
+    {
+        return tile(
+            "Redundancy",
+            &copies_on_disks(copies),
+            if copies > 1 { "any one disk can fail" } else { "a disk failure can lose videos" },
+        );
+    }
+
     let note = match status.videos_at_risk {
         0 => "can fail without losing a video".to_owned(),
         videos => format!("can fail; {} at risk", counted(videos, "video")),

@@ -50,6 +50,7 @@ pub struct DescribeContext<'a> {
     policy: PolicyContext,
     /// The backups that count, by name. A guest is told of none.
     backups: Vec<(String, Coverage)>,
+    disk_copies: Option<u32>,
 }
 
 impl DescribeContext<'_> {
@@ -76,6 +77,11 @@ impl Library {
             directory: Directory::default(),
             policy: self.policy_context(view)?,
             backups: if caller.is_guest() { Vec::new() } else { view.trusted_backups()? },
+            disk_copies: if caller.is_guest() {
+                None
+            } else {
+                vs_wire::disk_copies(&self.meta.node_infos(view)?)
+            },
         })
     }
 
@@ -254,6 +260,9 @@ impl Library {
         let tags = record.tags.iter();
         let video = v1::Video {
             is_unchanged: false,
+            disk_copies: context
+                .disk_copies
+                .filter(|_copies| asset.tier().is_none() && !asset.damaged),
             sha256: asset.sha256.map(|hash| hash.0.to_vec()).unwrap_or_default(),
             is_backed_up: !backups.is_empty(),
             backups: if context.caller.has(Scope::Operate) { backups } else { Vec::new() },

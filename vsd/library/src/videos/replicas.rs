@@ -197,7 +197,7 @@ impl Library {
         }
         answer.note = if is_in_tier {
             "in a tier, as of its last check".to_owned()
-        } else if room == 1 && is_on_all_nodes && infos.iter().any(has_whole_mirror) {
+        } else if room == 1 && is_on_all_nodes && vs_wire::disk_copies(&infos) == Some(2) {
             "2 copies, on 2 disks of 1 node".to_owned()
         } else {
             note(room, width, is_on_all_nodes, unwritten, &report.unresponsive_nodes())
@@ -212,13 +212,6 @@ fn survivable_losses(groups: &[PlacedGroup], layout: &Layout, report: &ChunkRepo
         placed.placing(layout).survivable_losses(|node, chunk| report.status(node, chunk))
     });
     losses.min()?.try_into().ok()
-}
-
-fn has_whole_mirror(info: &v1::NodeInfo) -> bool {
-    let disks = info.report.as_ref().and_then(|report| report.disks.as_ref());
-    disks.is_some_and(|disks| {
-        disks.copies == Some(2) && disks.mirror_bytes > 0 && disks.degraded_videos == 0
-    })
 }
 
 pub(crate) fn may_answer(info: &v1::NodeInfo) -> bool {

@@ -188,12 +188,8 @@ impl RollbackGuard {
         let me = self.0.peers.me().node;
         let history = self.history()?;
 
-        // An image may be from before the node got the vote. A node that joins has no members yet.
-        let is_member = history.members.get_node(&me.0).is_some();
         let is_sole_voter = history.is_sole_voter(me);
-        if is_sole_voter || (disks.was_sole_voter && is_member) {
-            self.compare_disks(&history, disks)?;
-        }
+        self.compare_disks(&history, disks)?;
         if !is_sole_voter {
             self.change_unverified(BTreeMap::clear)?;
             return Ok(false);
@@ -213,7 +209,19 @@ impl RollbackGuard {
         Ok(true)
     }
 
-    fn compare_disks(&self, history: &History<'_>, disks: &DiskEvidence) -> Result<(), Failure> {
+    /// Fails if a sole voter is behind one of these chunk directories.
+    pub(crate) fn compare_disks(
+        &self,
+        history: &History<'_>,
+        disks: &DiskEvidence,
+    ) -> Result<(), Failure> {
+        // An image may be from before the node got the vote. A node that joins has no members yet.
+        let me = self.0.peers.me().node;
+        let is_member = history.members.get_node(&me.0).is_some();
+        if !(history.is_sole_voter(me) || (disks.was_sole_voter && is_member)) {
+            return Ok(());
+        }
+
         for (path, seen) in &disks.positions {
             if let Some(divergence) = history.divergence_of(*seen) {
                 let witness = Witness::Disk { path: path.clone() };

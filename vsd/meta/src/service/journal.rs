@@ -29,7 +29,7 @@ use crate::raft::{
     history::{position_from_wire, position_of, position_to_wire},
     log::RaftLog,
     peers::PeerError,
-    rollback::Witness,
+    rollback::{DiskEvidence, Witness},
     types::LogEntry,
 };
 
@@ -168,6 +168,12 @@ impl Meta {
     /// Fails once this node is known to have been rolled back. It then has to stop.
     pub fn check_not_rolled_back(&self) -> Result<(), Failure> {
         self.inner.guard.check()
+    }
+
+    /// Fails if chunk directories that the node has not started with show that it was rolled back.
+    pub fn check_disks(&self, disks: &DiskEvidence) -> Result<(), Failure> {
+        let guard = &self.inner.guard;
+        guard.compare_disks(&guard.history()?, disks)
     }
 
     /// Stops this node, because the witness has something that its metadata has not made yet.

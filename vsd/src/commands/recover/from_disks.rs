@@ -25,7 +25,7 @@ use vs_core::{
     unit::ago_in_words,
 };
 use vsd_base::{
-    config::Config,
+    config::{Config, DiskRecord},
     files::write_secret,
     system::{print, rfc3339, wall_ms},
 };
@@ -120,6 +120,9 @@ pub(super) fn run(args: &RecoverArgs, named: &[PathBuf], given: &Config) -> Resu
     }
 
     let saved_config = save_config(&survey, &config)?;
+    if given.disks.dirs_place.is_none() && !config.storage.dirs.is_empty() {
+        record_disks(&survey, &config)?;
+    }
     let names_dirs =
         distinct_absolute(&config.chunk_dirs()).is_subset(&distinct_absolute(&given.chunk_dirs()));
     if !names_dirs {
@@ -348,6 +351,18 @@ fn report_intact(root: &Path) -> Result<(), Failure> {
     ))
 }
 
+/// Records the directories of this recovery, with the number of copies that the journal has saved.
+fn record_disks(survey: &DiskSurvey, config: &Config) -> Result<(), Failure> {
+    let saved = journal_access::saved_config(survey);
+    let record = DiskRecord {
+        dirs: distinct_absolute(&config.storage.dirs).into_iter().collect(),
+        copies: saved.map_or(config.storage.copies, |saved| saved.storage.copies),
+        removed_keys: config.disks.record.removed_keys.clone(),
+        ..DiskRecord::default()
+    };
+    record.write(&config.node.data_dir)
+}
+
 /// Writes the configuration that the journal has saved, with the paths of this recovery.
 fn save_config(survey: &DiskSurvey, config: &Config) -> Result<Option<PathBuf>, Failure> {
     let Some(mut saved) = journal_access::saved_config(survey) else { return Ok(None) };
@@ -363,6 +378,11 @@ fn save_config(survey: &DiskSurvey, config: &Config) -> Result<Option<PathBuf>, 
     storage.disk_names.retain(|dir, _| storage.dirs.contains(dir));
     // The disks that a drain was to fill may be gone.
     storage.drain_dirs.clear();
+    // The record of disks has these, so that `vsctl disk` can change them.
+    if config.disks.dirs_place.is_none() {
+        storage.dirs.clear();
+        storage.copies = 0;
+    }
 
     write_secret(&root, CONFIG_FILE, &saved.to_string()).map_err(|error| {
         Failure::new(ErrorCode::DataDir, format!("cannot write {CONFIG_FILE}")).because(error).hint(

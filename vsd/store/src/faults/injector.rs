@@ -188,7 +188,7 @@ pub(crate) fn corrupt(
         .take(count)
         .flat_map(|key| store.dirs_with(key).into_iter().map(move |dir| (key, dir)));
     let flipped =
-        hits.map(|(key, dir)| flip(dir, key, random.random(), random.random_range(0..u8::BITS)));
+        hits.map(|(key, dir)| flip(&dir, key, random.random(), random.random_range(0..u8::BITS)));
     flipped.filter_map(Result::transpose).collect()
 }
 

@@ -1,10 +1,15 @@
 //! What operators ask of scrub and compaction on this node, and their metrics.
 
-use std::{io, sync::Arc, time::Duration};
+use std::{
+    io,
+    sync::{Arc, Mutex},
+    time::Duration,
+};
 
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
+    sync::lock,
     unit::{human_bytes, millis},
 };
 use vs_wire::v1::{self, CareAction, CareJob, CareState};
@@ -15,31 +20,40 @@ use vsd_core_engine::maintenance::{
 };
 
 use super::worker::MaintenanceWorker;
-use crate::storage::directory::Directory;
+use crate::storage::{dir_set::DirSet, directory::Directory};
 
 /// The maintenance of all chunk directories of this node; clones share it.
 #[derive(Clone, Debug)]
 pub struct MaintenanceService {
     node: NodeId,
-    workers: Arc<[MaintenanceWorker]>,
+    config: MaintenanceConfig,
+    workers: Arc<Mutex<Vec<Arc<MaintenanceWorker>>>>,
 }
 
 impl MaintenanceService {
     /// Starts a worker for each directory.
-    pub fn start(
-        node: NodeId,
-        dirs: &Arc<[Directory]>,
-        config: MaintenanceConfig,
-    ) -> Result<Self, Failure> {
-        let workers = MaintenanceWorker::start_all(dirs, config);
-        let workers = workers.map_err(|error| {
-            Failure::new(ErrorCode::Internal, "cannot start the maintenance threads").because(error)
-        })?;
-        Ok(Self { node, workers: workers.into() })
+    pub fn start(node: NodeId, dirs: &DirSet, config: MaintenanceConfig) -> Result<Self, Failure> {
+        let service = Self { node, config, workers: Arc::default() };
+        dirs.iter().try_for_each(|dir| service.add(dir))?;
+        Ok(service)
     }
 
-    pub fn workers(&self) -> &[MaintenanceWorker] {
-        &self.workers
+    /// Starts the worker of one more directory. This blocks.
+    pub fn add(&self, dir: &Arc<Directory>) -> Result<(), Failure> {
+        let worker = MaintenanceWorker::start(dir.clone(), self.config).map_err(|error| {
+            Failure::new(ErrorCode::Internal, "cannot start a maintenance thread").because(error)
+        })?;
+        lock(&self.workers).push(Arc::new(worker));
+        Ok(())
+    }
+
+    /// Takes out the workers whose directories are not among these. The caller shuts them down.
+    pub fn take_others(&self, dirs: &DirSet) -> Vec<Arc<MaintenanceWorker>> {
+        lock(&self.workers).extract_if(.., |worker| !dirs.holds(worker.dir())).collect()
+    }
+
+    pub fn workers(&self) -> Vec<Arc<MaintenanceWorker>> {
+        lock(&self.workers).clone()
     }
 
     /// The state of scrub or compaction in each chunk directory.
@@ -53,7 +67,7 @@ impl MaintenanceService {
             CareJob::Scrub => scrub_status,
             CareJob::Compact => compaction_status,
         };
-        Ok(self.workers.iter().map(status).collect())
+        Ok(self.workers().iter().map(|worker| status(worker)).collect())
     }
 
     /// Starts, pauses, resumes or stops a job in every chunk directory. A dry run changes nothing,
@@ -88,7 +102,7 @@ impl MaintenanceService {
                 answer.plan = self.plan_compaction(garbage_percent).await?;
             }
         } else {
-            for worker in self.workers.iter() {
+            for worker in self.workers() {
                 answer.changed |= match job {
                     CareJob::Scrub => worker.control_scrub(action),
                     CareJob::Compact => worker.control_compaction(action, garbage_percent),
@@ -106,10 +120,10 @@ impl MaintenanceService {
         &self,
         garbage_percent: Option<u8>,
     ) -> Result<Vec<v1::CompactPlan>, Failure> {
-        let workers = Arc::clone(&self.workers);
+        let workers = self.workers();
         let plan = move || {
             let mut all = Vec::new();
-            for worker in workers.iter() {
+            for worker in workers {
                 let dir = worker.dir().id().0;
                 all.extend(worker.plan_compaction(garbage_percent)?.into_iter().map(|planned| {
                     v1::CompactPlan {
@@ -131,8 +145,9 @@ impl MaintenanceService {
 
     /// Adds the metrics of scrub and compaction to `to`.
     pub fn metrics(&self, to: &mut Metrics) {
+        let workers = self.workers();
         let counts: Vec<_> =
-            self.workers.iter().map(|worker| (worker.dir().id(), worker.counts())).collect();
+            workers.iter().map(|worker| (worker.dir().id(), worker.counts())).collect();
         for (name, help, of) in COUNTERS {
             let values = || counts.iter().map(|(dir, counts)| (*dir, of(counts)));
             to.total(name, help, values().map(|(_, value)| value).sum());
@@ -141,7 +156,7 @@ impl MaintenanceService {
 
         let running = |state| u64::from(state == RunState::Running);
         let scrubs: Vec<_> =
-            self.workers.iter().map(|worker| (worker.dir().id(), worker.scrub_status())).collect();
+            workers.iter().map(|worker| (worker.dir().id(), worker.scrub_status())).collect();
         let states = scrubs.iter().map(|(dir, status)| (*dir, running(status.state)));
         to.per_dir("scrubbing", "1 while chunks are being checked.", states);
 
@@ -153,7 +168,7 @@ impl MaintenanceService {
         to.per_dir("scrub_ended_timestamp_seconds", help, scrubs.iter().filter_map(complete));
 
         let compacting =
-            self.workers.iter().map(|of| (of.dir().id(), running(of.compaction_status().state)));
+            workers.iter().map(|of| (of.dir().id(), running(of.compaction_status().state)));
         to.per_dir("compacting", "1 while superblocks are being compacted.", compacting);
     }
 }

@@ -69,9 +69,7 @@ pub struct MaintenanceWorker<D: Disk = RealDisk> {
 
 #[derive(Debug)]
 struct WorkerShared<D: Disk> {
-    /// All directories of the node; this worker has the one at `dir_index`.
-    dirs: Arc<[Directory<D>]>,
-    dir_index: usize,
+    dir: Arc<Directory<D>>,
     began: Instant,
     uptime: Mutex<Uptime>,
     state: Mutex<MaintenanceState>,
@@ -100,15 +98,11 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
     ///
     /// # Errors
     /// When no thread can be started.
-    fn start(
-        dirs: Arc<[Directory<D>]>,
-        dir_index: usize,
-        config: MaintenanceConfig,
-    ) -> io::Result<Self> {
-        let saved = load_saved(&dirs[dir_index]);
+    pub(crate) fn start(dir: Arc<Directory<D>>, config: MaintenanceConfig) -> io::Result<Self> {
+        let saved = load_saved(&dir);
         let damaged: Vec<_> =
             saved.iter().flat_map(|saved| &saved.damaged).map(|position| position.0).collect();
-        dirs[dir_index].reader().recall_damaged(&damaged);
+        dir.reader().recall_damaged(&damaged);
 
         let state = Mutex::new(MaintenanceState::restore(
             config,
@@ -117,11 +111,10 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
             wall_ms(),
         ));
 
-        let name = format!("maintain-{}", dirs[dir_index].id());
+        let name = format!("maintain-{}", dir.id());
         let began = Instant::now();
         let shared = Arc::new(WorkerShared {
-            dirs,
-            dir_index,
+            dir,
             began,
             uptime: Mutex::new(Uptime::new(wall_ms())),
             state,
@@ -137,17 +130,6 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
             block_on(run_maintenance(&*of_thread));
         })?;
         Ok(Self { shared, thread: Mutex::new(Some(thread)) })
-    }
-
-    /// Starts a worker for each directory.
-    ///
-    /// # Errors
-    /// When no thread can be started.
-    pub(crate) fn start_all(
-        dirs: &Arc<[Directory<D>]>,
-        config: MaintenanceConfig,
-    ) -> io::Result<Vec<Self>> {
-        (0..dirs.len()).map(|dir_index| Self::start(Arc::clone(dirs), dir_index, config)).collect()
     }
 
     /// Applies an operator's action to the scrub. Returns whether it changed anything.
@@ -193,6 +175,11 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
 
     pub fn dir(&self) -> &Directory<D> {
         self.shared.dir()
+    }
+
+    /// The directory, for a caller that keeps a reference of its own.
+    pub fn shared_dir(&self) -> Arc<Directory<D>> {
+        self.shared.dir.clone()
     }
 
     /// What a compaction would do now. Reads footers.
@@ -252,7 +239,7 @@ impl<D: Disk> Drop for MaintenanceWorker<D> {
 
 impl<D: Disk> WorkerShared<D> {
     fn dir(&self) -> &Directory<D> {
-        &self.dirs[self.dir_index]
+        &self.dir
     }
 
     fn wake(&self, action: impl FnOnce(&mut WakeFlags)) {
@@ -316,6 +303,11 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
     }
 
     fn save(&self, damaged: Vec<ChunkKey>, checkpoint: maintenance::MaintenanceCheckpoint) -> bool {
+        // The path of a disk that has gone may lead to its successor.
+        if self.dir.is_gone() {
+            return false;
+        }
+
         let saved = MaintenanceFile {
             format: FORMAT,
             damaged: damaged.into_iter().map(ChunkCursor).collect(),

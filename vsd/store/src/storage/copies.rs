@@ -1,6 +1,6 @@
 //! Runs the [rules for copies](vsd_core_engine::copies) on the real directories.
 
-use std::sync::atomic::Ordering::Relaxed;
+use std::{future::pending, sync::atomic::Ordering::Relaxed};
 
 use tokio::{task::spawn_blocking, time::sleep};
 use vs_core::{id::AssetId, sync::lock};
@@ -12,9 +12,9 @@ use vsd_core_engine::{
     },
 };
 
-use super::store::ChunkStore;
+use super::dir_set::DirSet;
 
-impl<D: Disk + 'static> LocalDirs for ChunkStore<D> {
+impl<D: Disk + 'static> LocalDirs for DirSet<D> {
     type Disk = D;
 
     fn copies(&self) -> Copies {
@@ -22,20 +22,19 @@ impl<D: Disk + 'static> LocalDirs for ChunkStore<D> {
     }
 
     fn views(&self) -> Vec<DirView> {
-        let placed = self.dirs().iter().zip(&self.topology().places);
-        placed.map(|(dir, place)| dir.view(place)).collect()
+        self.placed().map(|(dir, place)| dir.view(place)).collect()
     }
 
     fn reader(&self, dir: usize) -> &EngineReader<D> {
-        self.dirs()[dir].reader()
+        self[dir].reader()
     }
 
     fn may_spread(&self, asset: AssetId) -> bool {
-        self.policy.as_ref().is_none_or(|policy| policy.may_spread(asset))
+        self.shared.policy.as_ref().is_none_or(|policy| policy.may_spread(asset))
     }
 
     async fn write(&self, dir: usize, op: WriteOp) -> Result<WriteOutcome, WriteError> {
-        let dir = &self.dirs()[dir];
+        let dir = &self[dir];
         tokio::select! {
             outcome = dir.write(op) => outcome,
             why = dir.wait_for_loss() => Err(WriteError::ReadOnly(ReadOnlyReason::Lost(why))),
@@ -43,21 +42,21 @@ impl<D: Disk + 'static> LocalDirs for ChunkStore<D> {
     }
 
     async fn wait_for_stall(&self, dir: usize) {
-        let dir = &self.dirs()[dir];
+        let dir = &self[dir];
         dir.wait_for_stall().await;
         dir.counters.puts_given_up.fetch_add(1, Relaxed);
     }
 }
 
-impl<D: Disk + 'static> ReconcilerHost for ChunkStore<D> {
+impl<D: Disk + 'static> ReconcilerHost for DirSet<D> {
     fn retain_needed(&self, asset: AssetId, keys: &mut Vec<ChunkKey>) {
-        if let Some(policy) = &self.policy {
+        if let Some(policy) = &self.shared.policy {
             policy.retain_needed(asset, keys);
         }
     }
 
     async fn read(&self, dir: usize, key: ChunkKey) -> Option<VerifiedChunk> {
-        let source = &self.dirs()[dir];
+        let source = &self[dir];
         source.wait_until_idle().await;
         let permit = source.acquire_read().await?;
         let bytes = tokio::select! {
@@ -74,7 +73,7 @@ impl<D: Disk + 'static> ReconcilerHost for ChunkStore<D> {
     }
 
     async fn check(&self, dir: usize, key: ChunkKey) -> bool {
-        let dir = &self.dirs()[dir];
+        let dir = &self[dir];
         let Some(permit) = dir.acquire_read().await else { return false };
         tokio::select! {
             checked = dir.check(permit, key) => checked.is_ok(),
@@ -83,18 +82,24 @@ impl<D: Disk + 'static> ReconcilerHost for ChunkStore<D> {
     }
 
     async fn lock_deletes(&self) -> impl Send {
-        self.deleting.write().await
+        let deleting = self.shared.deleting.write().await;
+        if self.is_superseded() {
+            // The caller is about to be cancelled, and its deletes must not outlast the lock.
+            drop(deleting);
+            return pending().await;
+        }
+        deleting
     }
 
     async fn throttle(&self, bytes: u64) {
-        let Some(policy) = &self.policy else { return };
+        let Some(policy) = &self.shared.policy else { return };
         if bytes == 0 {
             return;
         }
 
-        let now = self.opened.elapsed();
+        let now = self.shared.opened.elapsed();
         let wait = {
-            let mut pace = lock(&self.copy_pace);
+            let mut pace = lock(&self.shared.copy_pace);
             pace.set_rate(now, policy.copy_bytes_per_s());
             pace.reserve(now, bytes)
         };
@@ -102,6 +107,6 @@ impl<D: Disk + 'static> ReconcilerHost for ChunkStore<D> {
     }
 
     fn on_healed(&self, dir: usize) {
-        self.dirs()[dir].counters.healed.fetch_add(1, Relaxed);
+        self[dir].counters.healed.fetch_add(1, Relaxed);
     }
 }

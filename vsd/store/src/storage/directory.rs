@@ -25,6 +25,7 @@ use std::{
 
 use bytes::Bytes;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
+use vs_client::cli::file_system::FailureDomains;
 use vs_core::{id::DirId, sync::lock, text::counted};
 use vs_wire::v1::{DiskFinding, disk_finding::Kind};
 use vsd_base::boxed;
@@ -138,6 +139,7 @@ pub struct Directory<D: Disk = RealDisk> {
     id: DirId,
     path: PathBuf,
     device: Option<u64>,
+    file_systems: Vec<String>,
     reader: EngineReader<D>,
     queue: Arc<WriteQueue<D>>,
     writer: Mutex<Option<JoinHandle<()>>>,
@@ -212,6 +214,7 @@ impl<D: Disk + 'static> Directory<D> {
             id,
             path: path.to_owned(),
             device: fs::metadata(path).ok().map(|metadata| metadata.dev()),
+            file_systems: FailureDomains::of(path).names(),
             stats: Mutex::new(reader.stats()),
             reader,
             queue,
@@ -243,6 +246,11 @@ impl<D: Disk + 'static> Directory<D> {
     /// The device of its file system; unknown for a simulated disk.
     pub fn device(&self) -> Option<u64> {
         self.device
+    }
+
+    /// The names of its file system and disks, by which a client tells whether a folder shares them.
+    pub fn file_systems(&self) -> &[String] {
+        &self.file_systems
     }
 
     /// For callers that read much on threads of their own, each call under a

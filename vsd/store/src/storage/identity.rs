@@ -3,8 +3,8 @@
 //! | file | content |
 //! |---|---|
 //! | `dir.toml` | format, cluster, node, key, and the id that the cluster gave the directory |
-//! | `dir.new` | made by the operator: this empty directory is a new disk that replaces another |
-//! | `dir.retired` | made by the operator: the node may start without this directory |
+//! | `dir.new` | this empty directory is a new disk that replaces another |
+//! | `dir.retired` | the node may start without this directory |
 //! | `fsck.toml` | left by `vsd fsck --deep --fix`: format, key, and the time of the check |
 //! | `scrub.toml` | how far maintenance is; may be lost |
 //! | `position.toml` | how far the log of a sole voter was after its last write here |
@@ -20,8 +20,7 @@
 //!
 //! Invariants:
 //! - Nothing is written into a directory that is not this node's. An empty one, where a directory
-//!   of this node was before, counts as a disk that is not mounted, until the operator creates
-//!   `dir.new`.
+//!   of this node was before, counts as a disk that is not mounted, until it has a `dir.new`.
 //! - Two processes, or two lines of the configuration, never use the same directory: the directory
 //!   itself is locked (flock), which works on a read-only mount too.
 
@@ -37,7 +36,10 @@ use nix::{
 };
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use uuid::Uuid;
-use vs_core::id::{ClusterId, DirId, NodeId};
+use vs_core::{
+    id::{ClusterId, DirId, NodeId},
+    text::shell_quote_path,
+};
 use vsd_base::{
     checked_toml::{Integrity, with_checksum},
     files::{create_dir_synced, remove_file_if_exists, write_atomically},
@@ -82,9 +84,11 @@ pub struct FsckMarker {
 /// Why a directory is not used.
 #[derive(Debug, thiserror::Error)]
 pub enum ClaimError {
-    #[error("it held {dir} but is now {}; mount its disk or, for a new disk, create it, run `touch {}` and restart vsd",
-        if *.there { "empty" } else { "missing" }, .path.join(IS_NEW).display())]
-    Missing { dir: DirId, there: bool, path: PathBuf },
+    #[error("it held {dir} but is now {}; mount its disk or, for a new disk, run `vsctl disk replace {dir} DIR`",
+        if *.there { "empty" } else { "missing" })]
+    Missing { dir: DirId, there: bool },
+    #[error("it holds a disk that was removed; to use that again, run `vsctl disk add {}`", shell_quote_path(.0))]
+    Removed(PathBuf),
     #[error("it does not exist; create it with `mkdir {}`", .0.display())]
     Absent(PathBuf),
     #[error(
@@ -139,7 +143,7 @@ impl DirOwner<'_> {
         if !path.is_dir() {
             match was_here {
                 Some(dir) => {
-                    return Err(ClaimError::Missing { dir, there: false, path: path.clone() });
+                    return Err(ClaimError::Missing { dir, there: false });
                 }
                 None if is_default => create_dir_synced(path)?,
                 None => return Err(ClaimError::Absent(path.clone())),
@@ -212,7 +216,7 @@ impl DirOwner<'_> {
         if let Some(dir) = was_here
             && !names.iter().any(|name| name == IS_NEW)
         {
-            return Err(ClaimError::Missing { dir, there: true, path: path.to_owned() });
+            return Err(ClaimError::Missing { dir, there: true });
         }
 
         let key = uuid::Builder::from_random_bytes(rand::random()).into_uuid();

@@ -108,14 +108,15 @@ impl<D: Disk + 'static> ChunkStore<D> {
         to.total("writable", help, writable().map(|(_, one)| one).max().unwrap_or(0));
         to.per_dir("writable", "1 while the chunk directory is writable.", writable());
 
-        let slow = self.dirs().iter().map(|dir| (dir.id(), u64::from(dir.is_slow())));
+        let dirs = self.dirs();
+        let slow = dirs.iter().map(|dir| (dir.id(), u64::from(dir.is_slow())));
         to.per_dir("slow", "1 while the disk is responding slowly.", slow);
-        let queued = self.dirs().iter().map(|dir| (dir.id(), dir.queued() as u64));
+        let queued = dirs.iter().map(|dir| (dir.id(), dir.queued() as u64));
         to.per_dir("queued", "Changes queued for the writer.", queued);
         to.total(
             "dirs_lost",
             "Chunk directories that are not in use.",
-            self.unusable_dirs().len() as u64,
+            dirs.unusable().len() as u64,
         );
 
         let spaces = || stats.iter().filter_map(|(dir, stats)| Some((*dir, stats.space?)));
@@ -135,6 +136,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
     }
 
     fn write_call_metrics(&self, to: &mut Metrics) {
+        let dirs = self.dirs();
         let count =
             |dir: &Directory<D>, of: fn(&Counters) -> &AtomicU64| of(&dir.counters).load(Relaxed);
         for (name, help, outcomes) in [
@@ -146,9 +148,9 @@ impl<D: Disk + 'static> ChunkStore<D> {
                     "outcome",
                     name,
                     help,
-                    [(outcome, self.dirs().iter().map(|dir| count(dir, *of)).sum())],
+                    [(outcome, dirs.iter().map(|dir| count(dir, *of)).sum())],
                 );
-                for dir in self.dirs() {
+                for dir in dirs.iter() {
                     let labels =
                         vec![("dir", dir.id().0.to_string()), ("outcome", (*outcome).to_owned())];
                     to.push(&format!("dir_{name}"), help, labels, Value::Whole(count(dir, *of)));
@@ -157,19 +159,18 @@ impl<D: Disk + 'static> ChunkStore<D> {
         }
         to.by("outcome", "gets_total", "", [("absent", self.gets_absent.load(Relaxed))]);
 
-        let read =
-            || self.dirs().iter().map(|dir| (dir.id(), dir.counters.get_bytes.load(Relaxed)));
+        let read = || dirs.iter().map(|dir| (dir.id(), dir.counters.get_bytes.load(Relaxed)));
         let help = "Bytes of chunks read.";
         to.total("get_bytes_total", help, self.read_bytes());
         to.per_dir("get_bytes_total", help, read());
 
         for (name, help, of) in DIR_COUNTERS {
-            to.per_dir(name, help, self.dirs().iter().map(|dir| (dir.id(), count(dir, *of))));
+            to.per_dir(name, help, dirs.iter().map(|dir| (dir.id(), count(dir, *of))));
         }
     }
 
     fn write_latency_metrics(&self, to: &mut Metrics) {
-        for dir in self.dirs() {
+        for dir in self.dirs().iter() {
             let histogram = &dir.counters.put_latency;
             let bounds = LATENCY_BOUNDS_MS
                 .iter()

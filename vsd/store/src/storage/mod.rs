@@ -11,6 +11,7 @@
 pub mod conditional;
 mod copies;
 pub mod copy_policy;
+pub mod dir_set;
 pub mod directory;
 pub mod disk;
 pub(crate) mod disk_health;
@@ -20,6 +21,7 @@ pub mod http;
 pub mod identity;
 pub mod key_file;
 pub(crate) mod metrics;
+mod monitor;
 pub(crate) mod queue;
 mod read_backoff;
 pub mod relay;

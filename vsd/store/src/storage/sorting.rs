@@ -14,12 +14,13 @@ use tokio::{
     time::{Instant, sleep, timeout},
 };
 use vs_core::sync::lock;
-use vsd_base::{boxed, config::Config};
+use vsd_base::boxed;
+use vsd_core_engine::copies::dirs::ReconcilerHost;
 use vsd_core_engine::storage::{
     ChunkKey, Put, VerifiedChunk, WriteOp, directories::WritePreference, heat::Heat,
 };
 
-use super::{directory::Directory, disk::RealDisk, store::ChunkStore};
+use super::{dir_set::DirSet, directory::Directory, disk::RealDisk, store::ChunkStore};
 
 /// At most about 25 MiB a second.
 const MOVES_PER_ROUND: usize = 128;
@@ -53,15 +54,20 @@ struct Sorter<'a> {
     cursors: Vec<Option<ChunkKey>>,
 }
 
-/// Runs for ever, unless the node has disks of only one speed.
+/// Runs for ever.
 #[boxed]
-pub async fn keep_sorting(store: Arc<ChunkStore>, config: Arc<Config>, interval: Duration) {
-    let storage = &config.storage;
+pub async fn keep_sorting(store: Arc<ChunkStore>, interval: Duration) {
+    store.keep_running(|dirs| sort(&store, dirs, interval)).await;
+}
+
+/// Runs for ever, unless the disks have only one speed.
+async fn sort(store: &ChunkStore, dirs: Arc<DirSet>, interval: Duration) {
+    let storage = dirs.storage();
     let is_among = |dir: &Dir, paths: &[PathBuf]| {
         paths.iter().any(|path| absolute(path).ok() == absolute(dir.path()).ok())
     };
     let (fast, mut slow): (Vec<_>, Vec<_>) =
-        store.dirs_that_stay().partition(|dir| is_among(dir, &storage.ssd_dirs));
+        dirs.staying().partition(|dir| is_among(dir, &storage.ssd_dirs));
     slow.retain(|dir| storage.hdd_dirs.is_empty() || is_among(dir, &storage.hdd_dirs));
     if fast.is_empty() || slow.is_empty() {
         return;
@@ -82,7 +88,7 @@ pub async fn keep_sorting(store: Arc<ChunkStore>, config: Arc<Config>, interval:
         }
         sleep(interval).await;
         for planned in &moves {
-            let _deleting = store.deleting.write().await;
+            let _deleting = dirs.lock_deletes().await;
             let is_done = timeout(STEP_TIMEOUT, planned.delete_old()).await == Ok(Some(()));
             store.sorted_chunks.fetch_add(is_done.into(), Relaxed);
         }

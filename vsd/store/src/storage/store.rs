@@ -13,13 +13,12 @@ use std::{
     fs, io,
     ops::{Range, RangeInclusive},
     os::unix::fs::MetadataExt,
-    path::{Path, PathBuf},
+    path::Path,
     sync::{
         Arc, Mutex, OnceLock,
         atomic::{AtomicU64, Ordering::Relaxed},
-        mpsc::{self, RecvTimeoutError},
     },
-    thread::{self, JoinHandle},
+    thread,
     time::{Duration, Instant},
 };
 
@@ -35,12 +34,11 @@ use vs_core::{
     token_bucket::TokenBucket,
 };
 use vs_wire::v1::{DiskFinding, disk_finding::Kind};
-use vsd_base::{boxed, system::wall_ms};
+use vsd_base::boxed;
 use vsd_core_engine::{
     copies::{
         dirs::{Copies, LocalDirs},
         room::{mirrored_bytes, rooms_of_disks},
-        write::ChunkWriter,
     },
     storage::{
         ChunkKey, ChunkReadError, ChunkTally, Disk, Put, ReadOnlyReason, Stats, WriteError,
@@ -50,53 +48,31 @@ use vsd_core_engine::{
 
 use super::{
     copy_policy::AssetPolicy,
+    dir_set::{Arrangement, DirSet, Shared, UnusableDir},
     directory::{Directory, ReadPermit},
     disk::RealDisk,
     gc_fence::{AssetWatch, SharedGcFence},
+    monitor::Monitor,
     queue::{DeleteOutcome, UnneededChunk},
-    topology::Topology,
 };
 
-/// How often a directory is checked for slowness, and after how many checks its disk space is read.
-const WATCH_INTERVAL: Duration = Duration::from_millis(250);
-const REFRESH_EVERY: u32 = 4;
-/// How often both happen while its disk is not used.
-const UNUSED_WATCH_INTERVAL: Duration = Duration::from_secs(5);
 /// How long a read waits for a busy disk before it fails.
 const READ_WAIT: Duration = Duration::from_secs(5);
 /// Chunks that are verified at a time.
 const CHECKS_MAX: usize = 4;
 
-/// A directory of this node that is not in use.
-#[derive(Clone, Debug)]
-pub struct UnusableDir {
-    pub path: PathBuf,
-    pub why: String,
-}
-
 /// The node's chunk directories, at least one.
 #[derive(Debug)]
 pub struct ChunkStore<D: Disk = RealDisk> {
-    dirs: Arc<[Directory<D>]>,
-    unusable: Vec<UnusableDir>,
-    topology: Topology,
-    pub(super) policy: Option<Box<dyn AssetPolicy>>,
-    writer: ChunkWriter,
-    /// Spaces out the batches of the reconciler, on a clock that starts at `opened`.
-    pub(super) copy_pace: Mutex<TokenBucket>,
-    pub(super) opened: Instant,
-    opened_ms: u64,
+    current: Mutex<Arc<DirSet<D>>>,
+    shared: Arc<Shared>,
     gc_fence: Arc<SharedGcFence>,
     checks: Semaphore,
     pub(crate) gets_absent: AtomicU64,
     /// Set if the node has fast and slow disks.
     pub(super) heat: OnceLock<Mutex<Heat>>,
     pub(super) sorted_chunks: AtomicU64,
-    /// Held by garbage collection, and while a copy is deleted because another directory has one.
-    /// Together they could delete both copies of a chunk that is needed again.
-    pub(super) deleting: tokio::sync::RwLock<()>,
-    /// Each ends when its sender is dropped.
-    monitors: Mutex<Vec<(mpsc::Sender<()>, JoinHandle<()>)>>,
+    monitors: Mutex<Vec<Monitor<D>>>,
 }
 
 /// Results of deleting unneeded replicas.
@@ -115,92 +91,104 @@ pub struct GcStats {
 pub(crate) struct PendingRead<'a, D: Disk> {
     key: ChunkKey,
     bytes: u32,
-    dir: &'a Directory<D>,
+    dir: Arc<Directory<D>>,
     slot: ReadPermit,
     store: &'a ChunkStore<D>,
 }
 
 impl<D: Disk + 'static> ChunkStore<D> {
-    /// Serves from these directories. [`Self::warnings`] names the unusable ones.
-    pub fn new(dirs: Vec<Directory<D>>, unusable: Vec<UnusableDir>) -> io::Result<Self> {
-        let dirs: Arc<[_]> = dirs.into();
-
-        let mut monitors = Vec::new();
-        for at in 0..dirs.len() {
-            let watched = Arc::clone(&dirs);
-            let (stop, stopped) = mpsc::channel();
-            let monitor = thread::Builder::new()
-                .name(format!("watch-{}", watched[at].id()))
-                .spawn(move || monitor_dir(&watched[at], &stopped))?;
-            monitors.push((stop, monitor));
-        }
-
-        Ok(Self {
-            topology: Topology::separate(dirs.len()),
-            policy: None,
-            writer: ChunkWriter::default(),
+    /// Serves from these directories. Without a `policy`, all chunks are spread over them.
+    pub fn new(
+        arrangement: Arrangement<D>,
+        policy: Option<Box<dyn AssetPolicy>>,
+    ) -> io::Result<Self> {
+        let monitors = arrangement.open.iter().map(Monitor::start).collect::<io::Result<_>>()?;
+        let shared = Arc::new(Shared {
+            policy,
             copy_pace: Mutex::new(TokenBucket::new(1, 0)),
             opened: Instant::now(),
-            dirs,
-            unusable,
-            opened_ms: wall_ms(),
+            deleting: tokio::sync::RwLock::default(),
+        });
+
+        Ok(Self {
+            current: Mutex::new(DirSet::new(arrangement, shared.clone())),
+            shared,
             gc_fence: Arc::default(),
             checks: Semaphore::new(CHECKS_MAX),
             gets_absent: AtomicU64::new(0),
             heat: OnceLock::new(),
             sorted_chunks: AtomicU64::new(0),
-            deleting: tokio::sync::RwLock::default(),
             monitors: Mutex::new(monitors),
         })
     }
 
-    /// Says which directories share a disk, and which assets stay together.
-    #[must_use]
-    pub fn with_placement(mut self, topology: Topology, policy: Box<dyn AssetPolicy>) -> Self {
-        self.topology = topology;
-        self.policy = Some(policy);
-        self
+    /// Serves from other directories from now on. Those that are left out close once nobody holds them.
+    #[boxed]
+    pub async fn rearrange(&self, arrangement: Arrangement<D>) -> io::Result<()> {
+        // A delete that was planned by the old set must not meet one that is planned by the new set.
+        let _deleting = self.shared.deleting.write().await;
+        let old = self.dirs();
+        let new = DirSet::new(arrangement, self.shared.clone());
+
+        let added = new.iter().filter(|dir| !old.holds(dir));
+        let started = added.map(Monitor::start).collect::<io::Result<Vec<_>>>()?;
+        let mut monitors = lock(&self.monitors);
+        monitors.retain(|monitor| new.holds(monitor.dir()));
+        monitors.extend(started);
+
+        let mut current = lock(&self.current);
+        old.superseded.cancel();
+        *current = new;
+        Ok(())
     }
 
-    pub fn topology(&self) -> &Topology {
-        &self.topology
-    }
-
-    pub fn dirs(&self) -> &[Directory<D>] {
-        &self.dirs
-    }
-
-    /// The directories, for a thread that keeps a reference of its own.
-    pub fn dirs_shared(&self) -> &Arc<[Directory<D>]> {
-        &self.dirs
-    }
-
-    pub fn unusable_dirs(&self) -> &[UnusableDir] {
-        &self.unusable
+    /// Runs `work` on the present directories, and begins it anew whenever they change. It runs for ever.
+    pub async fn keep_running<F: Future<Output = ()>>(&self, work: impl Fn(Arc<DirSet<D>>) -> F) {
+        loop {
+            let dirs = self.dirs();
+            tokio::select! {
+                biased;
+                () = dirs.wait_until_superseded() => {}
+                () = work(dirs.clone()) => dirs.wait_until_superseded().await,
+            }
+        }
     }
 
     /// Stores a chunk; durable when this returns.
     #[boxed]
     pub async fn put(&self, put: Put) -> Result<WriteOutcome, WriteError> {
-        self.writer.put(self, put).await.map_err(|error| match error {
-            // No directory was tried, so one of them has the reason.
-            WriteError::ReadOnly(ReadOnlyReason::Stopped) => {
-                let reason = self.stats().into_iter().find_map(|(_, stats)| stats.read_only_reason);
-                WriteError::ReadOnly(reason.unwrap_or(ReadOnlyReason::Stopped))
+        let mut is_created = false;
+        loop {
+            let dirs = self.dirs();
+            let outcome = dirs.writer.put(&*dirs, put.clone()).await;
+            is_created |= matches!(outcome, Ok(WriteOutcome::Created));
+
+            // The chunk may have gone to a disk that is leaving, or to only one of a new mirror.
+            if dirs.is_superseded() {
+                continue;
             }
-            error => error,
-        })
+            return match outcome {
+                Ok(_) if is_created => Ok(WriteOutcome::Created),
+                // No directory was tried, so one of them has the reason.
+                Err(WriteError::ReadOnly(ReadOnlyReason::Stopped)) => {
+                    let reason = dirs.iter().find_map(|dir| dir.stats().read_only_reason);
+                    Err(WriteError::ReadOnly(reason.unwrap_or(ReadOnlyReason::Stopped)))
+                }
+                outcome => outcome,
+            };
+        }
     }
 
     /// Whether a mirror may hold a chunk of this recent asset on only one disk.
     pub fn may_be_unmirrored(&self, asset: AssetId) -> bool {
-        if self.topology.copies != Copies::Two {
+        let dirs = self.dirs();
+        if dirs.copies() != Copies::Two {
             return false;
         }
 
-        let views = self.views();
-        let has_fault = !self.unusable.is_empty() || views.iter().any(|view| !view.is_reliable());
-        let tallies = self.dirs.iter().map(|dir| dir.reader().asset_tally(asset));
+        let views = dirs.views();
+        let has_fault = !dirs.unusable().is_empty() || views.iter().any(|view| !view.is_reliable());
+        let tallies = dirs.iter().map(|dir| dir.reader().asset_tally(asset));
         let held: Vec<_> = tallies
             .zip(views)
             .filter(|(tally, view)| tally.chunks > 0 && view.is_reliable())
@@ -209,7 +197,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
         let is_whole_twice = matches!(held[..], [(first, on), (second, other)] if first == second && on.disk != other.disk);
         !held.is_empty()
             && !is_whole_twice
-            && (has_fault || held.len() < 2 || self.writer.has_fallen_short(asset))
+            && (has_fault || held.len() < 2 || dirs.writer.has_fallen_short(asset))
     }
 
     /// For garbage collection: from now on indexes of the assets added to it are recorded.
@@ -233,7 +221,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
     /// their asset was recorded. Durable when this returns. Failures are counted.
     #[boxed]
     pub async fn delete_unneeded(&self, keys: &[ChunkKey], decided_at: u64) -> GcStats {
-        let _deleting = self.deleting.read().await;
+        let _deleting = self.shared.deleting.read().await;
         let copies =
             keys.iter().flat_map(|key| self.dirs_with(key).into_iter().map(move |dir| (dir, *key)));
         let answers = join_all(copies.map(|(dir, key)| async move {
@@ -267,18 +255,21 @@ impl<D: Disk + 'static> ChunkStore<D> {
     /// When a directory cannot be written. The other copies are deleted all the same.
     #[boxed]
     pub async fn delete_unknown(&self, keys: &[ChunkKey]) -> Result<(), WriteError> {
-        let _deleting = self.deleting.read().await;
+        let _deleting = self.shared.deleting.read().await;
         let copies =
             keys.iter().flat_map(|key| self.dirs_with(key).into_iter().map(move |dir| (dir, *key)));
-        let outcomes = join_all(copies.map(|(dir, key)| dir.write(WriteOp::Delete(key)))).await;
+        let outcomes =
+            join_all(copies.map(|(dir, key)| async move { dir.write(WriteOp::Delete(key)).await }))
+                .await;
         outcomes.into_iter().try_for_each(|outcome| outcome.map(drop))
     }
 
     /// The directories that have a chunk: those with a good copy and a fast disk first. Among those,
     /// the order lets a video wake only one disk.
-    pub fn dirs_with(&self, key: &ChunkKey) -> Vec<&Directory<D>> {
+    pub fn dirs_with(&self, key: &ChunkKey) -> Vec<Arc<Directory<D>>> {
+        let dirs = self.dirs();
         let mut holders: Vec<_> =
-            self.dirs.iter().filter(|dir| dir.reader().chunk_bytes(key).is_some()).collect();
+            dirs.iter().filter(|dir| dir.reader().chunk_bytes(key).is_some()).cloned().collect();
         if holders.len() > 1 {
             holders.sort_by_cached_key(|dir| {
                 let health = (dir.is_lost(), dir.reader().is_known_damaged(key), dir.is_slow());
@@ -328,7 +319,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
     #[boxed]
     pub async fn read_own_copy(&self, asset: AssetId, hash: ChunkHash) -> Option<Bytes> {
         let key = ChunkKey { hash, asset };
-        let dir = *self.dirs_with(&key).first()?;
+        let dir = self.dirs_with(&key).into_iter().next()?;
         if dir.is_slow() || dir.reader().is_known_damaged(&key) {
             return None;
         }
@@ -349,7 +340,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
         range: Range<usize>,
     ) -> Option<Bytes> {
         let key = ChunkKey { hash, asset };
-        let dir = *self.dirs_with(&key).first()?;
+        let dir = self.dirs_with(&key).into_iter().next()?;
         if dir.reader().is_known_damaged(&key) {
             return None;
         }
@@ -394,7 +385,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
         let holders = self.dirs_with(key);
         let is_bad =
             |dir: &Directory<D>| dir.reader().is_known_damaged(key) || dir.reader().is_suspect(key);
-        let is_good = |dir: &&Directory<D>| !dir.is_lost() && !is_bad(dir);
+        let is_good = |dir: &Arc<Directory<D>>| !dir.is_lost() && !is_bad(dir);
         if holders.iter().any(is_good) {
             ReplicaState::Stored
         } else if holders.is_empty() {
@@ -470,7 +461,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
     /// Length of a chunk in bytes, if it is here.
     pub fn chunk_bytes(&self, asset: AssetId, hash: ChunkHash) -> Option<u32> {
         let key = ChunkKey { hash, asset };
-        self.dirs.iter().find_map(|dir| dir.reader().chunk_bytes(&key))
+        self.dirs().iter().find_map(|dir| dir.reader().chunk_bytes(&key))
     }
 
     /// Up to `max` keys after `after` whose hash begins with a number in `leading`, in order, each
@@ -482,14 +473,14 @@ impl<D: Disk + 'static> ChunkStore<D> {
         max: usize,
     ) -> Vec<ChunkKey> {
         let all: BTreeSet<_> =
-            self.dirs.iter().flat_map(|dir| dir.reader().list(leading, after, max)).collect();
+            self.dirs().iter().flat_map(|dir| dir.reader().list(leading, after, max)).collect();
         all.into_iter().take(max).collect()
     }
 
     /// What is stored of each asset. A chunk that is in two directories counts twice.
     pub fn asset_tallies(&self) -> BTreeMap<AssetId, ChunkTally> {
         let mut tallies = BTreeMap::<AssetId, ChunkTally>::new();
-        for (asset, tally) in self.dirs.iter().flat_map(|dir| dir.reader().asset_tallies()) {
+        for (asset, tally) in self.dirs().iter().flat_map(|dir| dir.reader().asset_tallies()) {
             tallies.entry(asset).or_default().join(tally);
         }
         tallies
@@ -498,7 +489,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
     /// What is stored of one asset, if [`Self::known_status`] would call each of those chunks stored.
     pub fn intact_tally(&self, asset: AssetId) -> Option<ChunkTally> {
         let mut sum = ChunkTally::default();
-        for dir in self.dirs.iter().filter(|dir| !dir.is_lost()) {
+        for dir in self.dirs().iter().filter(|dir| !dir.is_lost()) {
             sum.join(dir.reader().asset_tally(asset));
             if dir.reader().has_doubtful_chunk(asset) {
                 return None;
@@ -509,26 +500,26 @@ impl<D: Disk + 'static> ChunkStore<D> {
 
     /// The chunks of these assets, in no order and perhaps more than once. It reads all indexes.
     pub fn chunks_of(&self, assets: &BTreeSet<AssetId>) -> Vec<ChunkKey> {
-        self.dirs.iter().flat_map(|dir| dir.reader().chunks_of(assets)).collect()
+        self.dirs().iter().flat_map(|dir| dir.reader().chunks_of(assets)).collect()
     }
 
     /// Up to `max` keys after `after` of chunks that were found damaged and not repaired since, in
     /// order, each once.
     pub fn damaged(&self, after: Option<ChunkKey>, max: usize) -> Vec<ChunkKey> {
         let all: BTreeSet<_> =
-            self.dirs.iter().flat_map(|dir| dir.reader().damaged(after, max)).collect();
+            self.dirs().iter().flat_map(|dir| dir.reader().damaged(after, max)).collect();
         all.into_iter().take(max).collect()
     }
 
     /// Figures of every directory.
     pub fn stats(&self) -> Vec<(DirId, Stats)> {
-        self.dirs.iter().map(|dir| (dir.id(), dir.stats())).collect()
+        self.dirs().iter().map(|dir| (dir.id(), dir.stats())).collect()
     }
 
     /// Changes whenever a directory is added, removed, lost, read-only, or found damaged at its
-    /// opening. It changes with every start too, because files may have gone while the node was down.
+    /// opening. It changes with every start and every new set too, because files may have gone meanwhile.
     pub fn dirs_fingerprint(&self) -> u64 {
-        let mut input = self.opened_ms.to_be_bytes().to_vec();
+        let mut input = self.dirs().made_ms.to_be_bytes().to_vec();
         for (dir, stats) in self.stats() {
             input.extend(dir.0.to_be_bytes());
             input.extend(stats.quarantined_bytes.to_be_bytes());
@@ -541,8 +532,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
     /// has nothing free.
     pub fn space(&self) -> (u64, u64) {
         let mut disks = BTreeSet::new();
-        let own =
-            self.dirs.iter().filter(|dir| dir.device().is_none_or(|device| disks.insert(device)));
+        let dirs = self.dirs();
+        let own = dirs.iter().filter(|dir| dir.device().is_none_or(|device| disks.insert(device)));
         let usable = own.filter_map(|dir| dir.health().usable_space());
         usable.fold((0, 0), |(total, free), usable| (total + usable.total, free + usable.free))
     }
@@ -550,12 +541,13 @@ impl<D: Disk + 'static> ChunkStore<D> {
     /// How many more bytes of chunks fit, if all disk spaces are known. Directories on the same
     /// disk count once, and so do the two copies of a mirror.
     pub fn room_bytes(&self) -> Option<u64> {
-        if self.topology.copies == Copies::Two {
-            return Some(mirrored_bytes(&rooms_of_disks(&self.views())));
+        let dirs = self.dirs();
+        if dirs.copies() == Copies::Two {
+            return Some(mirrored_bytes(&rooms_of_disks(&dirs.views())));
         }
 
         let mut disks = BTreeMap::new();
-        for dir in self.dirs_that_stay() {
+        for dir in dirs.staying() {
             // A directory whose device is not known counts as a disk of its own.
             let disk = disks.entry(dir.device().ok_or(dir.id())).or_insert(0);
             *disk = dir.room_bytes()?.max(*disk);
@@ -563,16 +555,10 @@ impl<D: Disk + 'static> ChunkStore<D> {
         Some(disks.values().sum())
     }
 
-    /// Returns the directories that are not being drained.
-    pub(super) fn dirs_that_stay(&self) -> impl Iterator<Item = &Directory<D>> {
-        let placed = self.dirs.iter().zip(&self.topology.places);
-        placed.filter(|(_, place)| !place.is_draining).map(|(dir, _)| dir)
-    }
-
     /// Whether a directory is on the file system of `path`; true if that cannot be told.
     pub fn shares_disk(&self, path: &Path) -> bool {
         let device = fs::metadata(path).ok().map(|metadata| metadata.dev());
-        self.dirs
+        self.dirs()
             .iter()
             .any(|dir| device.is_none() || dir.device().is_none() || dir.device() == device)
     }
@@ -602,26 +588,28 @@ impl<D: Disk + 'static> ChunkStore<D> {
         const LOOKUPS_MAX: usize = 1_000;
 
         let mut obsolete = dir.reader().damaged(None, LOOKUPS_MAX);
-        obsolete
-            .retain(|key| self.policy.as_ref().is_some_and(|policy| policy.is_deleted(key.asset)));
+        obsolete.retain(|key| {
+            self.shared.policy.as_ref().is_some_and(|policy| policy.is_deleted(key.asset))
+        });
         dir.stats().damaged.saturating_sub(obsolete.len() as u64)
     }
 
     /// Counts the bytes of chunks that were read since the start, without those of scrubs.
     pub fn read_bytes(&self) -> u64 {
-        self.dirs.iter().map(|dir| dir.counters.get_bytes.load(Relaxed)).sum()
+        self.dirs().iter().map(|dir| dir.counters.get_bytes.load(Relaxed)).sum()
     }
 
     /// What is wrong with the directories, with the faults first.
     pub fn findings(&self) -> Vec<DiskFinding> {
         let mut findings = Vec::new();
-        for UnusableDir { path, why } in self.unusable.iter() {
+        let dirs = self.dirs();
+        for UnusableDir { path, why, .. } in dirs.unusable() {
             let what = format!("{} is not in use: {why}", path.display());
             findings.push(DiskFinding::new(Kind::Unusable, path, what));
         }
-        findings.extend(self.dirs.iter().flat_map(Directory::findings));
+        findings.extend(dirs.iter().flat_map(|dir| dir.findings()));
 
-        for dir in self.dirs.iter().filter(|dir| !dir.is_lost()) {
+        for dir in dirs.iter().filter(|dir| !dir.is_lost()) {
             if let damaged @ 1.. = self.unrepaired_chunks(dir) {
                 let chunks = counted(damaged, "damaged chunk");
                 let what = format!("{} ({}) holds {chunks}", dir.id(), dir.path().display());
@@ -635,27 +623,27 @@ impl<D: Disk + 'static> ChunkStore<D> {
 
     /// How full the fullest disk is, while that is above the mark for a warning.
     pub fn filling_percent(&self) -> Option<u64> {
-        self.dirs.iter().filter_map(Directory::filling_percent).max()
+        self.dirs().iter().filter_map(|dir| dir.filling_percent()).max()
     }
 }
 
 impl<D: Disk> ChunkStore<D> {
+    /// Returns the present directories. Holding them keeps a removed disk open.
+    pub fn dirs(&self) -> Arc<DirSet<D>> {
+        lock(&self.current).clone()
+    }
+
     /// Takes no more changes, finishes those queued, and seals the current superblocks. Blocks
     /// until then.
     pub fn shutdown(&self) {
+        let dirs = self.dirs();
         thread::scope(|scope| {
-            for dir in self.dirs.iter() {
+            for dir in dirs.iter() {
                 scope.spawn(|| dir.shutdown());
             }
         });
 
-        let monitors = std::mem::take(&mut *lock(&self.monitors));
-        let (stops, monitors): (Vec<_>, Vec<_>) = monitors.into_iter().unzip();
-        drop(stops);
-        for monitor in monitors {
-            // A panic was already reported where it happened.
-            drop(monitor.join());
-        }
+        Monitor::stop_all(std::mem::take(&mut *lock(&self.monitors)));
     }
 }
 
@@ -689,23 +677,5 @@ impl<D: Disk + 'static> PendingRead<'_, D> {
             }
         }
         outcome
-    }
-}
-
-/// Checks a directory periodically until it is stopped. Does not call a slow disk.
-fn monitor_dir<D: Disk + 'static>(dir: &Directory<D>, stopped: &mpsc::Receiver<()>) {
-    let mut checks: u32 = 0;
-    loop {
-        let is_unused = dir.may_sleep();
-        let interval = if is_unused { UNUSED_WATCH_INTERVAL } else { WATCH_INTERVAL };
-        if stopped.recv_timeout(interval) != Err(RecvTimeoutError::Timeout) {
-            return;
-        }
-
-        checks = checks.wrapping_add(1);
-        dir.log_stall_changes();
-        if (is_unused || checks.is_multiple_of(REFRESH_EVERY)) && !dir.is_slow() {
-            dir.refresh();
-        }
     }
 }

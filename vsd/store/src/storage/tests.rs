@@ -27,6 +27,7 @@ use vsd_core_engine::storage::{
 };
 
 use super::{
+    dir_set::Arrangement,
     directory::{DirLimits, Directory},
     disk::RealDisk,
     http::router,
@@ -40,7 +41,8 @@ fn config() -> EngineConfig {
 fn open(path: &Path, config: EngineConfig) -> (Arc<ChunkStore>, Router) {
     let dir = Directory::open(RealDisk::new(path, None), path, config, DirLimits::new(85))
         .expect("opens");
-    let store = Arc::new(ChunkStore::new(vec![dir], vec![]).expect("a thread"));
+    let store =
+        Arc::new(ChunkStore::new(Arrangement::separate(vec![dir]), None).expect("a thread"));
     (Arc::clone(&store), router(store, NodeId(1), Arc::new(NothingDerived), Arc::new(FullPeers)))
 }
 

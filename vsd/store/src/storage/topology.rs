@@ -1,7 +1,7 @@
 //! Which chunk directories fail together, and what the configuration asks of each.
 
 use std::{
-    collections::BTreeSet,
+    collections::{BTreeMap, BTreeSet},
     fs,
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf, absolute},
@@ -12,14 +12,45 @@ use vs_core::error::{ErrorCode, Failure};
 use vsd_base::config::StorageConfig;
 use vsd_core_engine::copies::dirs::{Copies, DiskId};
 
+/// The devices that hold a directory.
+#[derive(Clone, Debug)]
+pub struct Devices {
+    names: BTreeSet<String>,
+    /// Whether the disk was detected or named. Otherwise each file system or pool counts as one for placing chunks.
+    pub is_identified: bool,
+}
+
+impl Devices {
+    fn of(storage: &StorageConfig, dir: &Path) -> Self {
+        if let Some((_, name)) = storage.disk_names.iter().find(|(path, _)| is_same_path(path, dir))
+        {
+            return Self { names: [name.clone()].into(), is_identified: true };
+        }
+
+        // A directory that is yet to be made will be on the disk of its parent.
+        let folder = if dir.exists() { dir } else { dir.parent().unwrap_or(dir) };
+        let names = detect_with_aliases(storage, folder);
+        if names.is_empty() {
+            let file_system = fs::metadata(folder).map_or(0, |metadata| metadata.dev());
+            return Self { names: [format!("fs{file_system}")].into(), is_identified: false };
+        }
+
+        // The name of a pool does not tell whether it shares a disk with another directory.
+        let is_pool = Mount::of(folder).is_some_and(|mount| mount.is_zfs());
+        Self { names, is_identified: !is_pool }
+    }
+
+    /// Returns their names, joined by `+`.
+    pub fn name(&self) -> String {
+        Vec::from_iter(self.names.iter().map(String::as_str)).join("+")
+    }
+}
+
 /// The place of one directory among the disks.
 #[derive(Clone, Debug)]
 pub struct DirPlace {
     pub disk: DiskId,
-    /// The names of its devices, joined by `+`.
-    pub disk_name: String,
-    /// Whether the disk was detected or named. Otherwise each file system or pool counts as one for placing chunks.
-    pub is_identified: bool,
+    pub devices: Devices,
     pub is_draining: bool,
 }
 
@@ -36,8 +67,7 @@ impl Topology {
     pub fn separate(count: usize) -> Self {
         let place = |at| DirPlace {
             disk: DiskId(at),
-            disk_name: String::new(),
-            is_identified: true,
+            devices: Devices { names: BTreeSet::new(), is_identified: true },
             is_draining: false,
         };
         Self { copies: Copies::Unset, places: (0..count).map(place).collect() }
@@ -48,46 +78,44 @@ impl Topology {
     /// # Errors
     /// When a mirror could put both copies on one disk, because that of a directory is not known.
     pub fn detect(storage: &StorageConfig, dirs: &[PathBuf]) -> Result<Self, Failure> {
-        let mut devices = Vec::new();
-        let mut unidentified = Vec::new();
-        for dir in dirs {
-            let named = storage.disk_names.iter().find(|(path, _)| is_same_path(path, dir));
-            let mut names = named.map_or_else(
-                || detect_with_aliases(storage, dir),
-                |(_, name)| [name.clone()].into(),
-            );
+        Self::detect_others(storage, dirs, &BTreeMap::new())
+    }
 
-            // The name of a pool does not tell whether it shares a disk with another directory.
-            let is_pool = named.is_none() && Mount::of(dir).is_some_and(|mount| mount.is_zfs());
-            if (names.is_empty() || is_pool) && storage.copies() == Copies::Two && dirs.len() > 1 {
-                return Err(unknown_disk(dir));
-            }
-            if names.is_empty() || is_pool {
-                unidentified.push(dir);
-            }
-            if names.is_empty() {
-                names.insert(format!(
-                    "fs{}",
-                    fs::metadata(dir).map_or(0, |metadata| metadata.dev())
-                ));
-            }
-            devices.push(names);
+    /// Like [`Self::detect`], but takes the disks of the `known` directories as they were found. One
+    /// that was pulled out cannot be detected again.
+    pub fn detect_others(
+        storage: &StorageConfig,
+        dirs: &[PathBuf],
+        known: &BTreeMap<PathBuf, Devices>,
+    ) -> Result<Self, Failure> {
+        let find =
+            |dir: &PathBuf| known.get(dir).cloned().unwrap_or_else(|| Devices::of(storage, dir));
+        let found: Vec<_> = dirs.iter().map(find).collect();
+
+        let unidentified = dirs.iter().zip(&found).find(|(_, devices)| !devices.is_identified);
+        if let Some((dir, _)) = unidentified
+            && storage.copies() == Copies::Two
+            && dirs.len() > 1
+        {
+            return Err(unknown_disk(dir));
         }
 
+        let names: Vec<_> = found.iter().map(|devices| devices.names.clone()).collect();
         let mut places = Vec::new();
-        for ((dir, disk), names) in dirs.iter().zip(group(&devices)).zip(devices) {
+        for ((dir, disk), devices) in dirs.iter().zip(group(&names)).zip(found) {
             let is_draining = storage.drain_dirs.iter().any(|path| is_same_path(path, dir));
-            places.push(DirPlace {
-                disk,
-                disk_name: Vec::from_iter(names).join("+"),
-                is_identified: !unidentified.contains(&dir),
-                is_draining,
-            });
+            places.push(DirPlace { disk, devices, is_draining });
         }
 
         // A chunk on its way to an SSD has two copies, of which only the sorter may delete one.
         let copies = if storage.ssd_dirs.is_empty() { storage.copies() } else { Copies::Unset };
         Ok(Self { copies, places })
+    }
+
+    /// Counts the disks that have a directory which is not being drained.
+    pub fn staying_disks(&self) -> usize {
+        let staying = self.places.iter().filter(|place| !place.is_draining);
+        staying.map(|place| place.disk).collect::<BTreeSet<_>>().len()
     }
 }
 
@@ -120,7 +148,7 @@ fn group(devices: &[BTreeSet<String>]) -> Vec<DiskId> {
 fn unknown_disk(dir: &Path) -> Failure {
     let key = toml::Value::from(dir.display().to_string());
     Failure::new(ErrorCode::Config, format!("cannot tell which disk {} is on", dir.display()))
-        .because("storage.copies = 2 requires the two copies to be on different disks")
+        .because("a mirror keeps its two copies on different disks")
         .hint(format!(
             "set under [storage]: disk_names = {{ {key} = \"NAME\" }}, with the same name for all directories of one disk"
         ))

@@ -7,6 +7,7 @@ use vs_core::{
 use vsd_core_engine::storage::{ChunkKey, EngineConfig, VerifiedChunk};
 use vsd_core_state::meta::{Command, table::SettingName};
 use vsd_meta::testing::{TempMeta, propose_accepted, upload_begin, upload_id};
+use vsd_store::storage::dir_set::Arrangement;
 use vsd_store::storage::{
     directory::{DirLimits, Directory},
     disk::RealDisk,
@@ -41,7 +42,8 @@ async fn gc_reclaims_an_aborted_upload_and_nothing_else() {
         DirLimits::new(85),
     )
     .expect("opens");
-    let store = Arc::new(ChunkStore::new(vec![dir], vec![]).expect("a thread"));
+    let store =
+        Arc::new(ChunkStore::new(Arrangement::separate(vec![dir]), None).expect("a thread"));
     propose_accepted(&meta, Command::SettingSet { name: SettingName::DropDelay, value: 1_000 })
         .await;
 

@@ -11,12 +11,12 @@ use std::{
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
-    hash::ChunkHash,
     id::AssetId,
     sync::lock,
 };
 use vs_wire::v1;
 use vsd_base::{boxed, files::data_dir_error};
+use vsd_core_cluster::gc::needed::named_chunks;
 use vsd_core_cluster::journal::{
     histories::{Ancestry, videos_only_in},
     reader::ScanDepth,
@@ -84,29 +84,40 @@ impl GivenUpKeeper {
         let scratch = meta_dir.join("replay");
         let _ = fs::remove_dir_all(&scratch);
 
-        let mut histories = Vec::new();
-        let dirs = if meta.incarnation() > 0 { store.dirs() } else { &[] };
-        for dir in dirs.iter().map(|dir| dir.path()) {
-            if let Err(error) = archive::add_earlier_journals(dir, meta.incarnation(), &keys) {
-                tracing::warn!(path = %dir.display(), %error, "cannot archive an earlier journal");
-                let comparison = Comparison::Pending;
-                histories.push(GivenUpHistory {
-                    folder: dir.to_owned(),
-                    is_archive: false,
-                    comparison,
-                });
-            }
-
-            for folder in archive::list(dir) {
-                let comparison =
-                    archive::read_note(&folder).map_or(Comparison::Pending, Comparison::Done);
-                histories.push(GivenUpHistory { folder, is_archive: true, comparison });
-            }
-        }
-
         // Without a recovery there is nothing to compare.
         let report = Mutex::new((meta.incarnation() == 0).then(v1::GivenUpReport::default));
-        Arc::new(Self { meta, store, keys, scratch, histories: Mutex::new(histories), report })
+        let keeper = Self { meta, store, keys, scratch, histories: Mutex::default(), report };
+        keeper.store.dirs().iter().for_each(|dir| keeper.admit(dir.path()));
+        Arc::new(keeper)
+    }
+
+    /// Archives the earlier journals of one chunk directory. It must precede the directory's use. This blocks.
+    pub(crate) fn admit(&self, dir: &Path) {
+        if self.meta.incarnation() == 0 {
+            return;
+        }
+
+        let mut found = Vec::new();
+        if let Err(error) = archive::add_earlier_journals(dir, self.meta.incarnation(), &self.keys)
+        {
+            tracing::warn!(path = %dir.display(), %error, "cannot archive an earlier journal");
+            let comparison = Comparison::Pending;
+            found.push(GivenUpHistory { folder: dir.to_owned(), is_archive: false, comparison });
+        }
+        for folder in archive::list(dir) {
+            let comparison =
+                archive::read_note(&folder).map_or(Comparison::Pending, Comparison::Done);
+            found.push(GivenUpHistory { folder, is_archive: true, comparison });
+        }
+
+        let mut histories = lock(&self.histories);
+        histories.retain(|known| found.iter().all(|history| history.folder != known.folder));
+        histories.extend(found);
+    }
+
+    /// Forgets the histories of a chunk directory that is no longer used.
+    pub(crate) fn forget(&self, dir: &Path) {
+        lock(&self.histories).retain(|history| !history.folder.starts_with(dir));
     }
 
     /// Describes what is kept, without a call on any disk. Returns `None` until that is known.
@@ -159,7 +170,10 @@ impl GivenUpKeeper {
         if self.meta.incarnation() == 0 {
             return;
         }
+        self.store.keep_running(|_dirs| self.count_while_any_is_kept()).await;
+    }
 
+    async fn count_while_any_is_kept(&self) {
         let mut counted = None;
         loop {
             // The state of a follower may lack videos that are not lost at all.
@@ -185,18 +199,22 @@ impl GivenUpKeeper {
     }
 
     fn compare_pending(&self, library: View<'_>) {
-        let mut histories = lock(&self.histories).clone();
-        if !histories.iter().any(|history| matches!(history.comparison, Comparison::Pending)) {
-            return;
-        }
+        // A history is judged by its chunks too, so its directory has to be in use.
+        let dirs = self.store.dirs();
+        let mut pending = lock(&self.histories).clone();
+        pending.retain(|history| {
+            matches!(history.comparison, Comparison::Pending)
+                && dirs.iter().any(|dir| history.folder.starts_with(dir.path()))
+        });
 
-        for history in &mut histories {
-            if matches!(history.comparison, Comparison::Pending) {
-                history.comparison = self.compare(history, library);
+        for history in pending {
+            let comparison = self.compare(&history, library);
+            let mut histories = lock(&self.histories);
+            histories.retain(|other| other.folder != history.folder);
+            if !matches!(&comparison, Comparison::Done(own) if own.is_empty()) {
+                histories.push(GivenUpHistory { comparison, ..history });
             }
         }
-        histories.retain(|it| !matches!(&it.comparison, Comparison::Done(own) if own.is_empty()));
-        *lock(&self.histories) = histories;
     }
 
     /// Compares one history, and notes the result in its archive. One without a video of its own is deleted.
@@ -240,7 +258,7 @@ impl GivenUpKeeper {
         fs::create_dir_all(&self.scratch).map_err(|error| data_dir_error(&self.scratch, &error))?;
         let stored = self.store.asset_tallies();
         let is_alone = library.all_nodes()?.iter().filter(|node| !node.removed).count() == 1;
-        let has_all_disks = is_alone && self.store.unusable_dirs().is_empty();
+        let has_all_disks = is_alone && self.store.dirs().unusable().is_empty();
         let mut own = OwnVideos::new();
         for replay in &replays {
             let history = ReplayedHistory::of(replay, &self.scratch)?;
@@ -343,6 +361,8 @@ impl GivenUpKeeper {
     pub async fn release(&self, dry_run: bool) -> Result<v1::GivenUpReport, Failure> {
         let state = self.meta.read().await?;
         let library = state.view();
+        let dirs = self.store.dirs();
+        let histories = lock(&self.histories).clone();
         if self.held_assets().is_none() {
             let what = "earlier journals are still being compared with the library";
             return Err(Failure::new(ErrorCode::Busy, what).hint("try again in a moment"));
@@ -362,6 +382,11 @@ impl GivenUpKeeper {
             }
         }
         for batch in block_in_place(|| self.store.chunks_of(&unknown)).chunks(DELETE_BATCH) {
+            // A disk that has just returned may hold videos that the owner was not asked about.
+            if dirs.is_superseded() {
+                let failure = Failure::new(ErrorCode::Busy, "the disks have changed meanwhile");
+                return Err(failure.hint("run the command again"));
+            }
             self.store.delete_unknown(batch).await.map_err(|error| {
                 Failure::new(ErrorCode::DataDir, "cannot delete the chunks of a given-up history")
                     .because(error)
@@ -369,29 +394,12 @@ impl GivenUpKeeper {
             })?;
         }
 
-        let histories = lock(&self.histories).clone();
         for GivenUpHistory { folder, .. } in histories.iter().filter(|it| it.is_archive) {
             block_in_place(|| archive::remove(folder))
                 .map_err(|error| data_dir_error(folder, &error))?;
         }
-        lock(&self.histories).clear();
+        lock(&self.histories).retain(|kept| histories.iter().all(|it| it.folder != kept.folder));
         *lock(&self.report) = Some(v1::GivenUpReport::default());
         Ok(kept)
     }
-}
-
-/// Lists the data and parity chunks in the library's manifest of an asset, if it has one.
-fn named_chunks(id: AssetId, library: View<'_>) -> Result<Vec<ChunkHash>, TableError> {
-    if library.asset_id_state(id)? != AssetIdState::Live {
-        return Ok(Vec::new());
-    }
-
-    let mut hashes = Vec::new();
-    let asset = library.asset(id)?;
-    for part in asset.iter().flat_map(|asset| library.parts_of(asset)) {
-        let part = part?;
-        let parity = part.parity.iter().flat_map(|stripe| &stripe.chunks);
-        hashes.extend(part.chunks().chain(parity).map(|chunk| chunk.hash));
-    }
-    Ok(hashes)
 }

@@ -33,7 +33,7 @@ pub struct AssetCopies {
     pub(super) can_heal: bool,
     pub(super) has_surplus: bool,
     /// Whether a chunk in a draining directory can be copied, and whether one can be deleted there.
-    pub(super) needs_drain_copy: bool,
+    pub needs_drain_copy: bool,
     pub(super) needs_drain_delete: bool,
     /// The number of its chunks with an intact copy on each disk.
     pub(super) chunks_by_disk: BTreeMap<DiskId, u64>,

@@ -47,22 +47,22 @@ fn config_with_scrub_rate(scrub_bytes_per_s: u64) -> MaintenanceConfig {
     }
 }
 
-fn open(path: &Path) -> Arc<[Directory<RealDisk>]> {
+fn open(path: &Path) -> Arc<Directory<RealDisk>> {
     open_on(RealDisk::new(path, None), path)
 }
 
-fn open_on(disk: RealDisk, path: &Path) -> Arc<[Directory<RealDisk>]> {
+fn open_on(disk: RealDisk, path: &Path) -> Arc<Directory<RealDisk>> {
     let config = EngineConfig {
         superblock_bytes_max: 1 << 20,
         reserve_bytes: 64 << 10,
         full_percent: 100,
         ..EngineConfig::new(DirId(1), [1; 32])
     };
-    [Directory::open(disk, path, config, DirLimits::new(99)).expect("opens")].into()
+    Arc::new(Directory::open(disk, path, config, DirLimits::new(99)).expect("opens"))
 }
 
-fn start_worker(dirs: &Arc<[Directory<RealDisk>]>, config: MaintenanceConfig) -> MaintenanceWorker {
-    MaintenanceWorker::start(Arc::clone(dirs), 0, config).expect("a thread")
+fn start_worker(dir: &Arc<Directory<RealDisk>>, config: MaintenanceConfig) -> MaintenanceWorker {
+    MaintenanceWorker::start(Arc::clone(dir), config).expect("a thread")
 }
 
 fn bytes(nth: usize, length: usize) -> Bytes {
@@ -140,28 +140,28 @@ fn flip(path: &Path, dir: &Directory<RealDisk>, key: &ChunkKey) {
 #[test]
 fn scrub_remembers_damage_until_a_put_repairs_it() {
     let scratch = tempfile::tempdir().expect("a scratch directory");
-    let dirs = open(scratch.path());
-    let keys = put_all(&dirs[0], 0..40, CHUNK_BYTES);
-    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
+    let dir = open(scratch.path());
+    let keys = put_all(&dir, 0..40, CHUNK_BYTES);
+    let worker = start_worker(&dir, config_with_scrub_rate(FAST));
     let pass = full_pass(&worker);
     assert_eq!((pass.chunks, pass.bytes, pass.damaged), (40, 40 * CHUNK_BYTES as u64, 0));
-    flip(scratch.path(), &dirs[0], &keys[7]);
+    flip(scratch.path(), &dir, &keys[7]);
     assert_eq!(full_pass(&worker).damaged, 1);
     assert_eq!(full_pass(&worker).damaged, 1);
-    assert_eq!(dirs[0].reader().damaged(None, 10), [keys[7]]);
+    assert_eq!(dir.reader().damaged(None, 10), [keys[7]]);
     assert_eq!(
         (worker.counts().scrub_passes, worker.counts().scrub_damaged),
         (4, 2),
         "including the scheduled pass"
     );
-    drop((worker, dirs));
+    drop((worker, dir));
 
-    let dirs = open(scratch.path());
-    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
-    wait_until("known damage to be reloaded", || dirs[0].reader().damaged(None, 10) == [keys[7]]);
+    let dir = open(scratch.path());
+    let worker = start_worker(&dir, config_with_scrub_rate(FAST));
+    wait_until("known damage to be reloaded", || dir.reader().damaged(None, 10) == [keys[7]]);
     let status = worker.scrub_status();
     assert_eq!((status.state, status.damaged), (RunState::Idle, 1), "no pass is due");
-    assert_eq!(put(&dirs[0], bytes(7, CHUNK_BYTES)).1, WriteOutcome::Created);
+    assert_eq!(put(&dir, bytes(7, CHUNK_BYTES)).1, WriteOutcome::Created);
     assert_eq!((full_pass(&worker).damaged, worker.scrub_status().damaged), (0, 0));
 }
 
@@ -178,26 +178,26 @@ impl DiskFaults for Unreadable {
 fn unreadable_chunks_recover_with_the_disk_but_corrupt_ones_stay_damaged() {
     let scratch = tempfile::tempdir().expect("a scratch directory");
     let disk = Arc::new(Unreadable::default());
-    let dirs = open_on(open_faulty(scratch.path(), None, disk.clone()), scratch.path());
-    let keys = put_all(&dirs[0], 0..10, CHUNK_BYTES);
-    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
+    let dir = open_on(open_faulty(scratch.path(), None, disk.clone()), scratch.path());
+    let keys = put_all(&dir, 0..10, CHUNK_BYTES);
+    let worker = start_worker(&dir, config_with_scrub_rate(FAST));
     assert!(full_pass(&worker).is_complete, "no pass is due");
     let passes = worker.counts().scrub_passes;
-    flip(scratch.path(), &dirs[0], &keys[3]);
+    flip(scratch.path(), &dir, &keys[3]);
     disk.0.store(true, Relaxed);
-    assert!(keys.iter().all(|key| dirs[0].reader().get(key).is_err()));
+    assert!(keys.iter().all(|key| dir.reader().get(key).is_err()));
     assert_eq!(worker.scrub_status().damaged, 10);
     disk.0.store(false, Relaxed);
-    wait_until("all but one chunk to recover", || dirs[0].reader().damaged(None, 10) == [keys[3]]);
+    wait_until("all but one chunk to recover", || dir.reader().damaged(None, 10) == [keys[3]]);
     assert_eq!(worker.counts().scrub_passes, passes, "without a scrub");
 }
 
 #[test]
 fn a_paused_scrub_resumes_after_a_restart() {
     let scratch = tempfile::tempdir().expect("a scratch directory");
-    let dirs = open(scratch.path());
-    put_all(&dirs[0], 0..400, CHUNK_BYTES);
-    let worker = start_worker(&dirs, config_with_scrub_rate(SLOW));
+    let dir = open(scratch.path());
+    put_all(&dir, 0..400, CHUNK_BYTES);
+    let worker = start_worker(&dir, config_with_scrub_rate(SLOW));
     let done =
         |worker: &MaintenanceWorker| worker.scrub_status().pass.map_or(0, |pass| pass.chunks);
     wait_until("some chunks", || done(&worker) >= 10);
@@ -212,10 +212,10 @@ fn a_paused_scrub_resumes_after_a_restart() {
         "{status:?}"
     );
     assert!(paused_at < 400 && status.chunks_total == 400, "{status:?}");
-    drop((worker, dirs));
+    drop((worker, dir));
 
-    let dirs = open(scratch.path());
-    let worker = start_worker(&dirs, config_with_scrub_rate(SLOW));
+    let dir = open(scratch.path());
+    let worker = start_worker(&dir, config_with_scrub_rate(SLOW));
     let status = worker.scrub_status();
     let restored = done(&worker);
     // the chunk in flight at the pause may have been counted
@@ -231,32 +231,29 @@ fn a_paused_scrub_resumes_after_a_restart() {
     let status = worker.scrub_status();
     assert!(status.state == RunState::Stopped && status.next_in.is_some(), "{status:?}");
     assert_eq!(status.last.map(|last| last.is_complete), Some(false));
-    drop((worker, dirs));
+    drop((worker, dir));
 
     std::fs::write(scratch.path().join(STATE_FILE), "care = \"\u{0}").expect("written");
-    let dirs = open(scratch.path());
-    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
+    let dir = open(scratch.path());
+    let worker = start_worker(&dir, config_with_scrub_rate(FAST));
     assert_eq!(last_pass(&worker, 0).chunks, 400, "a corrupt state file restarts the scrub");
 }
 
 #[test]
 fn automatic_compaction_keeps_live_chunks() {
     let scratch = tempfile::tempdir().expect("a scratch directory");
-    let dirs = open(scratch.path());
+    let dir = open(scratch.path());
     let small = 3_000;
     let count = 1_200;
-    let keys = put_all(&dirs[0], 0..count, small);
-    delete_all(
-        &dirs[0],
-        keys.iter().enumerate().filter(|(nth, _)| nth % 4 != 0).map(|(_, key)| key),
-    );
+    let keys = put_all(&dir, 0..count, small);
+    delete_all(&dir, keys.iter().enumerate().filter(|(nth, _)| nth % 4 != 0).map(|(_, key)| key));
     let allocated =
-        || dirs[0].reader().superblocks().iter().map(|info| info.allocated_bytes).sum::<u64>();
+        || dir.reader().superblocks().iter().map(|info| info.allocated_bytes).sum::<u64>();
     let before = allocated();
 
-    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
+    let worker = start_worker(&dir, config_with_scrub_rate(FAST));
     // concurrent PUTs
-    let more: Vec<_> = (count..count + 50).map(|nth| put(&dirs[0], bytes(nth, small)).0).collect();
+    let more: Vec<_> = (count..count + 50).map(|nth| put(&dir, bytes(nth, small)).0).collect();
     wait_until("a run to end", || {
         worker.compaction_status().last.is_some_and(|last| last.is_complete)
     });
@@ -270,36 +267,36 @@ fn automatic_compaction_keeps_live_chunks() {
     let kept =
         keys.iter().enumerate().filter(|(nth, _)| nth % 4 == 0).map(|(_, key)| key).chain(&more);
     for key in kept {
-        dirs[0].reader().check(key).expect("the live chunk is intact");
+        dir.reader().check(key).expect("the live chunk is intact");
     }
-    assert_eq!(dirs[0].reader().stats().chunks, 300 + 50);
+    assert_eq!(dir.reader().stats().chunks, 300 + 50);
 
-    drop((worker, dirs));
-    assert_eq!(open(scratch.path())[0].reader().stats().chunks, 300 + 50, "and after a restart");
+    drop((worker, dir));
+    assert_eq!(open(scratch.path()).reader().stats().chunks, 300 + 50, "and after a restart");
 }
 
 #[test]
 fn a_superblock_with_a_damaged_chunk_is_not_compacted() {
     let scratch = tempfile::tempdir().expect("a scratch directory");
-    let dirs = open(scratch.path());
-    let keys = put_all(&dirs[0], 0..400, 3_000);
-    let number = dirs[0].reader().locate(&keys[0]).expect("stored").superblock;
+    let dir = open(scratch.path());
+    let keys = put_all(&dir, 0..400, 3_000);
+    let number = dir.reader().locate(&keys[0]).expect("stored").superblock;
     let (garbage, kept): (Vec<_>, Vec<_>) = keys.iter().enumerate().partition(|(nth, key)| {
-        *nth != 5 && dirs[0].reader().locate(key).is_some_and(|at| at.superblock == number)
+        *nth != 5 && dir.reader().locate(key).is_some_and(|at| at.superblock == number)
     });
     assert!(!kept.is_empty());
 
-    flip(scratch.path(), &dirs[0], &keys[5]);
-    delete_all(&dirs[0], garbage.into_iter().map(|(_, key)| key));
+    flip(scratch.path(), &dir, &keys[5]);
+    delete_all(&dir, garbage.into_iter().map(|(_, key)| key));
 
-    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
-    let exists = || dirs[0].reader().superblocks().iter().any(|info| info.number == number);
+    let worker = start_worker(&dir, config_with_scrub_rate(FAST));
+    let exists = || dir.reader().superblocks().iter().any(|info| info.number == number);
     wait_until("the superblock to be blocked", || {
         worker.compaction_status().blocked_superblocks == [(number, 1)]
     });
     // The run that found it blocked ends a moment later, and no other can be started before.
     wait_until("the run to end", || worker.compaction_status().state != RunState::Running);
-    assert!(exists() && dirs[0].reader().damaged(None, 10) == [keys[5]]);
+    assert!(exists() && dir.reader().damaged(None, 10) == [keys[5]]);
     assert!(
         worker
             .plan_compaction(None)
@@ -309,7 +306,7 @@ fn a_superblock_with_a_damaged_chunk_is_not_compacted() {
     );
 
     // A good copy of the damaged chunk unblocks the superblock.
-    assert_eq!(put(&dirs[0], bytes(5, 3_000)).1, WriteOutcome::Created);
+    assert_eq!(put(&dir, bytes(5, 3_000)).1, WriteOutcome::Created);
     assert!(
         worker
             .plan_compaction(None)
@@ -320,38 +317,38 @@ fn a_superblock_with_a_damaged_chunk_is_not_compacted() {
 
     assert!(worker.control_compaction(MaintenanceAction::Start, None));
     wait_until("the superblock to be removed", || !exists());
-    dirs[0].reader().check(&keys[5]).expect("intact");
+    dir.reader().check(&keys[5]).expect("intact");
 }
 
 #[test]
 fn stopped_and_paused_compaction_does_nothing() {
     let scratch = tempfile::tempdir().expect("a scratch directory");
-    let dirs = open(scratch.path());
-    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
+    let dir = open(scratch.path());
+    let worker = start_worker(&dir, config_with_scrub_rate(FAST));
     assert!(worker.control_compaction(MaintenanceAction::Pause, None));
 
-    let keys = put_all(&dirs[0], 0..800, 3_000);
-    delete_all(&dirs[0], &keys[..600]);
+    let keys = put_all(&dir, 0..800, 3_000);
+    delete_all(&dir, &keys[..600]);
     let planned = worker.plan_compaction(None).expect("a plan");
     assert!(
         !planned.is_empty() && planned.iter().all(|planned| planned.free_bytes > 0),
         "{planned:?}"
     );
-    assert_eq!(dirs[0].reader().stats().retired_superblocks, 0);
+    assert_eq!(dir.reader().stats().retired_superblocks, 0);
 
     // The pause survives a restart.
     drop(worker);
-    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
+    let worker = start_worker(&dir, config_with_scrub_rate(FAST));
     assert_eq!(worker.compaction_status().state, RunState::Paused);
 
     assert!(worker.control_compaction(MaintenanceAction::Stop, None));
     let status = worker.compaction_status();
     assert!(status.state == RunState::Stopped && status.next_in.is_some(), "{status:?}");
-    assert_eq!(dirs[0].reader().stats().retired_superblocks, 0);
+    assert_eq!(dir.reader().stats().retired_superblocks, 0);
 
     assert!(worker.control_compaction(MaintenanceAction::Start, Some(5)));
     wait_until("a run to end", || {
         worker.compaction_status().last.is_some_and(|last| last.is_complete)
     });
-    assert!(dirs[0].reader().stats().retired_superblocks > 0);
+    assert!(dir.reader().stats().retired_superblocks > 0);
 }

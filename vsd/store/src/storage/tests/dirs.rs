@@ -17,9 +17,11 @@ use vsd_core_engine::{
 };
 
 use crate::storage::{
+    dir_set::Arrangement,
     directory::{DirLimits, Directory},
     disk_health::{SAMPLE_CHUNKS, SpinUp},
     store::ChunkStore,
+    topology::Topology,
 };
 
 pub(crate) const ASSET: AssetId = AssetId(1);
@@ -57,7 +59,10 @@ fn store_with_limits(disks: &[SimDisk], limits: DirLimits) -> Arc<ChunkStore<Sim
         };
         Directory::open(disk.clone(), Path::new("/simulated"), config, limits).expect("opens")
     };
-    Arc::new(ChunkStore::new((1..).zip(disks).map(open).collect(), vec![]).expect("a thread"))
+    Arc::new(
+        ChunkStore::new(Arrangement::separate((1..).zip(disks).map(open).collect()), None)
+            .expect("a thread"),
+    )
 }
 
 pub(crate) fn two_disks() -> [SimDisk; 2] {
@@ -89,7 +94,7 @@ pub(crate) async fn put_all(store: &ChunkStore<SimDisk>, numbers: std::ops::Rang
 
 /// Stores a copy in each directory.
 pub(crate) async fn put_in_both(store: &ChunkStore<SimDisk>, nth: u32) {
-    for dir in store.dirs() {
+    for dir in store.dirs().iter() {
         let chunk = VerifiedChunk::verify(bytes(nth), name(nth)).expect("the hash matches");
         let put = vsd_core_engine::storage::Put::new(ASSET, chunk);
         assert_eq!(dir.write(put.into()).await.expect("stored"), WriteOutcome::Created);
@@ -192,7 +197,7 @@ async fn full_and_read_only_disks_are_skipped() {
     disks[0].fill_up_to(0);
     put_all(&store, MANY..2 * MANY).await;
     assert!((MANY..2 * MANY).all(|nth| dir_of(&store, nth) == 1));
-    store.dirs().iter().for_each(Directory::refresh);
+    store.dirs().iter().for_each(|dir| dir.refresh());
     let left = store.room_bytes().expect("both disks report");
     assert!(left > 0 && Some(left) == store.dirs()[1].room_bytes());
     disks[1].set_read_only(true);
@@ -231,9 +236,10 @@ async fn a_stalled_disk_blocks_only_its_own_reads() {
     assert_all(&store, 0..3 * MANY).await;
 
     disks[0].stall(DiskCall::Read);
+    let dirs = store.dirs();
     let only_in = |dir: usize| {
         let holders =
-            |nth| store.dirs().iter().map(move |dir| dir.reader().chunk_bytes(&key(nth)).is_some());
+            |nth| dirs.iter().map(move |dir| dir.reader().chunk_bytes(&key(nth)).is_some());
         (0..MANY).filter(|nth| holders(*nth).eq([dir == 0, dir == 1])).collect::<Vec<_>>()
     };
     // one read more than the limit: all others hang
@@ -358,4 +364,29 @@ async fn a_disk_that_spins_up_is_not_slow_and_its_read_is_waited_for() {
     disks[0].resume_calls();
     assert_eq!((read.await.expect("no panic"), warnings), (Some(bytes(0)), vec![]));
     assert!(!store.dirs()[0].is_slow());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_put_that_meets_a_change_of_disks_ends_on_those_that_stay() {
+    let disks = two_disks();
+    let store = store(&disks, NEVER_SLOW);
+    let both = store.dirs();
+    let only = |at: usize| Arrangement {
+        open: vec![both[at].clone()],
+        topology: Topology::separate(1),
+        ..Arrangement::separate(Vec::new())
+    };
+    store.rearrange(only(0)).await.expect("a thread");
+
+    disks[0].stall(DiskCall::Sync);
+    let putting = tokio::spawn({
+        let store = store.clone();
+        async move { put_all(&store, 0..1).await }
+    });
+    disks[0].wait_for_stalled();
+    store.rearrange(only(1)).await.expect("a thread");
+    disks[0].resume_calls();
+
+    putting.await.expect("it is stored");
+    assert!(both[1].reader().chunk_bytes(&key(0)).is_some());
 }

@@ -1,5 +1,8 @@
 //! `vsctl disk …`: the chunk directories of the nodes, and what depends on each.
 
+mod change;
+mod plan;
+
 use std::{path::Path, time::Duration};
 
 use clap::Subcommand;
@@ -14,6 +17,7 @@ use vs_json::disks::disk_rows;
 use vs_wire::v1::{self, DiskState};
 use vsctl_terminal::{app::App, output};
 
+use self::change::{AddArgs, DrainArgs, MirrorArgs, RemoveArgs, ReplaceArgs};
 use super::node::find::{NodeArgs, NodeConnection};
 use crate::tables::disk::{DISK_VIDEOS, DISKS, DiskVideoRow};
 
@@ -25,9 +29,7 @@ Examples:
   vsctl disk ls
   vsctl disk ls -o json
 
-ONLY HERE counts the videos that would be damaged without that disk.
-Disks are added, mirrored and drained in the node's configuration, with
-storage.dirs, storage.copies and storage.drain_dirs.";
+ONLY HERE counts the videos that would be damaged without that disk.";
 
 const RELEASE_AFTER_HELP: &str = "\
 Examples:
@@ -37,13 +39,19 @@ Examples:
 After a recovery, the disks may hold videos that the library does not know.
 They are kept until you run this. To save them first, use `vsd extract`.";
 
-/// Show disks, and videos that depend on a single disk
+/// List, add, mirror, replace and remove disks
 #[derive(Debug, Subcommand)]
-#[command(after_help = "Examples:\n  vsctl disk ls\n  vsctl disk videos d2")]
+#[command(after_help = "Examples:\n  vsctl disk add /mnt/b\n  vsctl disk mirror on")]
 pub(crate) enum DiskCommand {
     /// List disk state, space and repairs, without waking disks
     #[command(alias = "list", after_help = LS_AFTER_HELP)]
     Ls,
+    Add(AddArgs),
+    Mirror(MirrorArgs),
+    Replace(ReplaceArgs),
+    Drain(DrainArgs),
+    #[command(alias = "remove")]
+    Rm(RemoveArgs),
     /// List the videos that would be damaged without a disk
     #[command(after_help = "Examples:\n  vsctl disk videos d2\n  vsctl disk videos /mnt/red -q")]
     Videos {
@@ -55,10 +63,22 @@ pub(crate) enum DiskCommand {
     Release,
 }
 
+impl DiskCommand {
+    /// Whether it lasts as long as the copying does.
+    pub(crate) fn is_long_running(&self) -> bool {
+        !matches!(self, Self::Ls | Self::Videos { .. } | Self::Release)
+    }
+}
+
 /// Runs a subcommand of `vsctl disk`.
 pub(crate) async fn run(command: DiskCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         DiskCommand::Ls => ls(app).await,
+        DiskCommand::Add(args) => change::add(args, app).await,
+        DiskCommand::Mirror(args) => change::mirror(args, app).await,
+        DiskCommand::Replace(args) => change::replace(args, app).await,
+        DiskCommand::Drain(args) => change::drain(args, app).await,
+        DiskCommand::Rm(args) => change::remove(args, app).await,
         DiskCommand::Videos { dir } => videos(&dir, app).await,
         DiskCommand::Release => release(app).await,
     }
