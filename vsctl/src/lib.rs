@@ -96,6 +96,14 @@ pub fn main() -> ExitCode {
     };
     let result = runtime.block_on(async {
         let result = resolve_and_run(&mut app, cli.command).await;
+        if let Some(cluster) = app.cluster().assumed_cluster() {
+            let silent = app.connection.endpoints.value.join(",");
+            let member = app.cluster().addr();
+            app.ui.message(&format!(
+                "note: {silent} did not answer, so this went to {member} of cluster {}",
+                cluster.short()
+            ));
+        }
         let _ = tokio::time::timeout(PIN_TIMEOUT, pin_on_first_use(&app)).await;
         app.close().await;
         result

@@ -6,7 +6,8 @@ use crate::v1::{self, DiskState};
 #[must_use]
 pub fn lone_storage_node(nodes: &[v1::NodeInfo]) -> Option<&v1::NodeInfo> {
     let mut storing = nodes.iter().filter(|node| node.has_role("storage") && !node.is_removed());
-    storing.next().filter(|_first| storing.next().is_none())
+    let first = storing.next()?;
+    storing.next().is_none().then_some(first)
 }
 
 /// Returns on how many disks each video is, if one node stores the library and has counted its copies.

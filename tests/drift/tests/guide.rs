@@ -188,6 +188,7 @@ const CASES: &[(&str, &str, End)] = &[
 /// What the examples call things, and what they are here; in this order.
 const NAMES: &[(&str, &str)] = &[
     ("docker compose exec -T n1 ", ""),
+    ("--from-disks /mnt/a /mnt/b", "--from-disks stopped/chunks"),
     ("/mnt/a/chunks /mnt/b/chunks", "stopped/chunks"),
     ("/media/card", "Videos"),
     ("kubectl exec vsd-0 -- ", ""),

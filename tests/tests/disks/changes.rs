@@ -100,8 +100,16 @@ fn a_mirror_changes_its_disks_through_power_cuts() {
         .says(&["vsctl disk replace d3"]);
     vsctl(&tools, &format!("disk replace d3 {} --yes", at("c")))
         .ok()
-        .says(&["you may unplug it", ANY_DISK]);
+        .says(&["d3 is out", ANY_DISK]);
     cut_power(&mut node, &[a, c]);
+
+    // The disk that was removed first comes back for that one.
+    shell(root.path(), "mount -o loop b.img b");
+    vsctl(&tools, &format!("disk replace d4 {} --yes", at("b")))
+        .ok()
+        .says(&["you may unplug it", ANY_DISK]);
+    shell(root.path(), "umount c");
+    cut_power(&mut node, &[a, b]);
 
     node.kill();
     shell(root.path(), "umount a");
@@ -125,7 +133,7 @@ fn a_disk_goes_only_with_its_videos_safe_or_named() {
     vsctl(&tools, &format!("{add} --yes")).ok().says(&["same disk as another"]);
     vsctl(&tools, "disk mirror on").exits_nonzero().says(&["a mirror needs two disks"]);
     vsctl(&tools, "disk drain d1").ok().says(&["d1 is empty"]);
-    for expected in ["you may unplug it", "nothing to change"] {
+    for expected in ["still uses the disk", "nothing to change"] {
         vsctl(&tools, "disk rm d1 --yes").ok().says(&[expected]);
     }
     node.stop(Signal::SIGTERM);

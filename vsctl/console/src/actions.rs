@@ -330,10 +330,10 @@ fn node_offers(
 }
 
 fn disk_offers(info: &v1::NodeInfo, path: &str, permissions: &Permissions) -> Vec<Offer> {
-    let disks = info.report.as_ref().and_then(|report| report.disks.as_ref());
-    let Some(disks) =
-        disks.filter(|_disks| permissions.may_change_disks() && info.status().is_up())
-    else {
+    if !permissions.may_change_disks() || !info.status().is_up() {
+        return Vec::new();
+    }
+    let Some(disks) = info.report.as_ref().and_then(|report| report.disks.as_ref()) else {
         return Vec::new();
     };
 

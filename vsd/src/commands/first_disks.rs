@@ -36,11 +36,9 @@ impl DiskArgs {
         if !self.is_given() {
             return Ok(config);
         }
-        let copies_place = config
-            .disks
-            .copies_place
-            .as_ref()
-            .filter(|_place| self.mirror && config.storage.copies != 2);
+        let contradicts_copies = self.mirror && config.storage.copies != 2;
+        let copies_place =
+            if contradicts_copies { config.disks.copies_place.as_ref() } else { None };
         if let Some(place) = config.disks.dirs_place.as_ref().or(copies_place) {
             return Err(Failure::new(
                 ErrorCode::Config,

@@ -15,7 +15,7 @@ use vsd_admin::status::disk_copies::mirror_advice;
 use vsd_base::{config::Config, system::print};
 use vsd_cluster::disk_changes::new_dir::NewDir;
 use vsd_cluster::join::{
-    data_dir::{self, DataDir, InitMode, NodeIdentity},
+    data_dir::{self, DataDir, InitMode, NodeIdentity, NodeStage},
     first_start::{StartMode, open_data_dir, owner_of_chunks},
     marker::MarkerFile,
     request::{Seeds, join_cluster, members_for_rejoin, rejoin_cluster},
@@ -84,7 +84,11 @@ pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
             return Err(Failure::new(ErrorCode::Conflict, what)
                 .hint("start it with `vsd start`, or specify an empty directory"));
         }
-        if config.storage != loaded.storage {
+        if config.storage != loaded.storage && known.stage == NodeStage::Bootstrapping {
+            // The node has never run, and a crash may have ended the first `init` before this.
+            args.disks.confirm()?.iter().try_for_each(NewDir::create)?;
+            config.disks.record.write(root)?;
+        } else if config.storage != loaded.storage {
             return Err(Failure::new(ErrorCode::Conflict, what)
                 .because("it has other disks; nothing was changed")
                 .hint("start it, and change them with `vsctl disk add DIR` and `vsctl disk mirror on`"));

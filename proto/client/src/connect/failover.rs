@@ -12,6 +12,7 @@ use tonic::Status;
 use tracing::debug;
 use vs_core::{
     error::{ErrorCode, Failure},
+    id::ClusterId,
     sync::lock,
 };
 use vs_wire::{CallId, MEMBERS_KEY, failure_from_status, is_from_node, leader_from_status};
@@ -45,6 +46,7 @@ struct Inner {
     client: Option<Client>,
     /// The members that a node has named last.
     members: Option<Members>,
+    assumed_cluster: Option<ClusterId>,
 }
 
 /// A response, and the connection to the node that sent it.
@@ -102,7 +104,7 @@ impl CallOptions {
 impl FailoverClient {
     #[must_use]
     pub fn new(connector: &Connector, endpoints: Vec<String>) -> Self {
-        let inner = Inner { endpoints, client: None, members: None };
+        let inner = Inner { endpoints, client: None, members: None, assumed_cluster: None };
         Self {
             connector: connector.clone(),
             members_file: None,
@@ -125,6 +127,7 @@ impl FailoverClient {
             endpoints: vec![client.addr().to_owned()],
             client: Some(client),
             members: None,
+            assumed_cluster: None,
         };
         Self { connector, members_file: None, inner: Arc::new(Mutex::new(inner)) }
     }
@@ -153,6 +156,12 @@ impl FailoverClient {
     #[must_use]
     pub fn has_connected(&self) -> bool {
         self.lock(|inner| inner.client.is_some())
+    }
+
+    /// The remembered cluster that the client has turned to, although nothing ties its endpoints to that one.
+    #[must_use]
+    pub fn assumed_cluster(&self) -> Option<ClusterId> {
+        self.lock(|inner| inner.client.as_ref().and(inner.assumed_cluster))
     }
 
     /// Adds nodes of the same cluster, to ask when no other one answers.
@@ -198,6 +207,7 @@ impl FailoverClient {
                 Err(failure) if failure.code == ErrorCode::Unreachable => {}
                 connected => return connected,
             }
+            self.lock(|inner| inner.assumed_cluster = Some(members.cluster));
             self.connector.expect_cluster(members.cluster);
         }
 

@@ -21342,9 +21342,18 @@ pub struct DiskPlan {
     pub lost_count: u64,
     #[prost(string, repeated, tag = "14")]
     pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The node goes on using the disk or the place of the old directory, so it must stay plugged in.
+    #[prost(bool, tag = "15")]
+    pub keeps_old_disk: bool,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetDiskWorkRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetDiskWorkRequest {
+    /// A chunk directory that is drained or removed, as its plan names it.
+    #[prost(uint64, tag = "1")]
+    pub old_dir: u64,
+    #[prost(string, tag = "2")]
+    pub old_path: ::prost::alloc::string::String,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DiskWork {
     #[prost(enumeration = "disk_work::State", tag = "1")]
@@ -21356,9 +21365,8 @@ pub struct DiskWork {
     pub why: ::prost::alloc::string::String,
     #[prost(string, tag = "4")]
     pub remedy: ::prost::alloc::string::String,
-    /// The chunk directories that are being removed, and must not be unplugged yet.
-    #[prost(string, repeated, tag = "5")]
-    pub leaving_paths: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(enumeration = "disk_work::OldDir", tag = "5")]
+    pub old_dir: i32,
     #[prost(enumeration = "DiskSafety", tag = "6")]
     pub safety: i32,
 }
@@ -21403,6 +21411,55 @@ pub mod disk_work {
                 "STATE_RUNNING" => Some(Self::Running),
                 "STATE_DONE" => Some(Self::Done),
                 "STATE_BLOCKED" => Some(Self::Blocked),
+                _ => None,
+            }
+        }
+    }
+    /// What has become of the directory that was asked about.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum OldDir {
+        Unspecified = 0,
+        /// It is being emptied or closed.
+        Leaving = 1,
+        /// It is empty, and stays in the node.
+        Drained = 2,
+        Removed = 3,
+        /// Its drain was called off.
+        InUse = 4,
+    }
+    impl OldDir {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "OLD_DIR_UNSPECIFIED",
+                Self::Leaving => "OLD_DIR_LEAVING",
+                Self::Drained => "OLD_DIR_DRAINED",
+                Self::Removed => "OLD_DIR_REMOVED",
+                Self::InUse => "OLD_DIR_IN_USE",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "OLD_DIR_UNSPECIFIED" => Some(Self::Unspecified),
+                "OLD_DIR_LEAVING" => Some(Self::Leaving),
+                "OLD_DIR_DRAINED" => Some(Self::Drained),
+                "OLD_DIR_REMOVED" => Some(Self::Removed),
+                "OLD_DIR_IN_USE" => Some(Self::InUse),
                 _ => None,
             }
         }

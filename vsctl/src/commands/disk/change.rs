@@ -11,13 +11,13 @@ use tokio::time::sleep;
 use vs_client::connect::channel::call;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    id::{DirId, NodeId},
+    id::NodeId,
     text::{counted, sanitize},
 };
 use vs_wire::v1::{
     self,
     change_disks_request::{Change, Replacement},
-    disk_work::State,
+    disk_work::{OldDir, State},
 };
 use vsctl_terminal::app::App;
 
@@ -255,8 +255,9 @@ async fn follow(
     let mut total = plan.copy_bytes;
     task.start_stage("copying", "copying", 0, total, "bytes");
 
-    let is_removal = matches!(change, Change::Remove(_) | Change::Replace(_));
-    let mut awaits_removal = is_removal && !plan.old_path.is_empty();
+    let request = v1::GetDiskWorkRequest { old_dir: plan.old_dir, old_path: plan.old_path.clone() };
+    let goal = if let Change::Drain(_) = change { OldDir::Drained } else { OldDir::Removed };
+    let mut awaits_goal = !plan.old_path.is_empty();
     let work = loop {
         if app.deadline().is_some_and(|deadline| Instant::now() + POLL_INTERVAL >= deadline) {
             return Err(
@@ -264,17 +265,15 @@ async fn follow(
             );
         }
         let mut operations = node.client.operations();
-        let asked =
-            app.call_node("GetDiskWork", operations.get_disk_work(v1::GetDiskWorkRequest {}));
+        let asked = app.call_node("GetDiskWork", operations.get_disk_work(request.clone()));
         let work = asked.await.map_err(|failure| failure.hint(goes_on))?;
 
         total = total.max(work.bytes_left);
         task.set(total - work.bytes_left, total);
         task.note(&sanitize(&work.why));
-        if awaits_removal && !work.leaving_paths.contains(&plan.old_path) {
-            awaits_removal = false;
-            let old = format!("{} ({})", old_name(plan), sanitize(&plan.old_path));
-            reporter.suspend(|| app.ui.message(&format!("✓ {old} is out; you may unplug it")));
+        if awaits_goal && (work.old_dir() == goal || work.old_dir() == OldDir::Removed) {
+            awaits_goal = false;
+            reporter.suspend(|| app.ui.message(&old_disk_line(work.old_dir(), plan, node.node)));
         }
         if work.state() != State::Running {
             break work;
@@ -285,25 +284,35 @@ async fn follow(
     app.ui.set_interrupt_message(None);
 
     // An obstacle elsewhere does not undo what was asked for.
-    let is_achieved = matches!(change, Change::Add(_) | Change::Remove(_) | Change::Mirror(false))
-        && !awaits_removal;
-    if work.state() == State::Blocked {
-        if !is_achieved {
+    let needs_all_done = awaits_goal || matches!(change, Change::Replace(_) | Change::Mirror(true));
+    match work.state() {
+        State::Blocked if needs_all_done => {
             return Err(Failure::new(ErrorCode::Conflict, work.why)
                 .because(goes_on)
                 .hint(work.remedy));
         }
-        app.ui.message(&sanitize(&format!("! {}: {}", work.why, work.remedy)));
+        State::Blocked => app.ui.message(&sanitize(&format!("! {}: {}", work.why, work.remedy))),
+        _ if awaits_goal => {
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                format!("{} is still in use", old_name(plan)),
+            )
+            .because("the change was called off meanwhile, so do not unplug it")
+            .hint("vsctl disk ls"));
+        }
+        _ => {}
     }
-
-    if let Change::Drain(_) = change {
-        let dir = DirId(plan.old_dir);
-        app.ui.message(&format!(
-            "✓ {dir} is empty; before you unplug it, run `vsctl disk rm {dir} --node {}`",
-            node.node
-        ));
-    } else {
-        app.ui.message(&format!("✓ done; {}", safety_text(work.safety())));
-    }
+    app.ui.message(&format!("✓ done; {}", safety_text(work.safety())));
     Ok(())
+}
+
+fn old_disk_line(fate: OldDir, plan: &v1::DiskPlan, node: NodeId) -> String {
+    let old = old_name(plan);
+    if fate == OldDir::Drained {
+        format!("✓ {old} is empty; before you unplug it, run `vsctl disk rm {old} --node {node}`")
+    } else if plan.keeps_old_disk {
+        format!("✓ {old} is out, but the node still uses the disk at {}", sanitize(&plan.old_path))
+    } else {
+        format!("✓ {old} ({}) is out; you may unplug it", sanitize(&plan.old_path))
+    }
 }

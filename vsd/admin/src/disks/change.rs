@@ -1,8 +1,13 @@
 //! Plans a change of this node's disks, refuses one that would lose a video, and makes it.
 
-use std::path::{Path, PathBuf};
+use std::{
+    fs,
+    os::unix::fs::MetadataExt,
+    path::{Path, PathBuf},
+};
 
 use tokio::task::block_in_place;
+use vs_client::cli::block_device::disks_of;
 use vs_core::{
     error::{ErrorCode, Failure},
     text::counted,
@@ -16,7 +21,7 @@ use vsd_cluster::disk_changes::{
 };
 use vsd_core_engine::storage::Disk;
 use vsd_core_state::meta::table::SettingName;
-use vsd_store::storage::disk::ReadOnlyDisk;
+use vsd_store::storage::{disk::ReadOnlyDisk, key_file::key_file};
 
 use super::{
     configured,
@@ -58,6 +63,8 @@ impl AdminService {
         if let Some((dir, _)) = proposal.old {
             plan.old_dir = dir.id;
             plan.old_path.clone_from(&dir.path);
+            plan.keeps_old_disk =
+                block_in_place(|| keeps_disk_of(dir, &proposal, &config.node.data_dir));
         }
         if plan.is_unchanged {
             return Ok(plan);
@@ -66,6 +73,12 @@ impl AdminService {
         block_in_place(|| self.add_forecast(&mut plan, &proposal, &config))?;
         if let Some((dir, Fate::Dropped)) = proposal.old {
             self.add_losses(&mut plan, &call.caller).await?;
+            if dir.is_readable() && self.given_up.has_journals() {
+                plan.warnings.push(
+                    "it may hold videos that a recovery has given up; see `vsctl status`"
+                        .to_owned(),
+                );
+            }
             if plan.lost_count > 0 && !request.lost {
                 return Err(would_lose(dir, &plan));
             }
@@ -92,12 +105,12 @@ impl AdminService {
         change: &DiskChange<'_>,
         proposal: &Proposal<'_>,
     ) -> Result<(), Failure> {
-        if let Some(new) = &proposal.added {
-            block_in_place(|| new.create())?;
-        }
-        change
-            .commit(proposal.after.clone(), proposal.added.as_ref().map(|new| new.path.as_path()))
-            .await
+        let Some(new) = &proposal.added else {
+            return change.commit(proposal.after.clone(), None).await;
+        };
+        block_in_place(|| new.create())?;
+        change.commit(proposal.after.clone(), Some(&new.path)).await?;
+        block_in_place(|| new.unretire())
     }
 
     /// Adds the space, the time and the safety to a plan, and fails if the disks that stay cannot hold the videos.
@@ -151,6 +164,12 @@ impl AdminService {
         let stays_mirrored = forecast.is_mirrored() && (plan.copy_bytes == 0 || !is_dropped);
         plan.set_safety_meanwhile(self.safety(report.is_mirrored() && stays_mirrored)?);
         plan.set_safety_after(self.safety(forecast.is_mirrored())?);
+        if forecast.is_mirrored() && key_file(&config.storage).is_some() {
+            plan.warnings.push(
+                "the videos are encrypted, so keep a copy of the key file on another disk"
+                    .to_owned(),
+            );
+        }
         Ok(())
     }
 
@@ -208,6 +227,25 @@ impl AdminService {
             DiskSafety::OneCopy
         })
     }
+}
+
+/// Whether the node needs the disk or the place of a directory after that has gone.
+fn keeps_disk_of(old: &v1::DirReport, proposal: &Proposal<'_>, data_dir: &Path) -> bool {
+    let path = Path::new(&old.path);
+    let added = proposal.added.as_ref();
+    if !old.is_readable() {
+        return added.is_some_and(|new| new.path == path);
+    }
+
+    let device = |folder: &Path| fs::metadata(folder).ok().map(|metadata| metadata.dev());
+    let shares_disk = |folder: &Path| {
+        device(folder) == device(path) || !disks_of(folder).is_disjoint(&disks_of(path))
+    };
+    let mut others =
+        proposal.report.dirs.iter().filter(|dir| dir.is_readable() && dir.id != old.id);
+    shares_disk(data_dir)
+        || added.is_some_and(|new| new.path == path || shares_disk(&new.folder))
+        || others.any(|dir| dir.failure_domain == old.failure_domain)
 }
 
 fn room_in(new: &NewDir, config: &Config) -> Result<u64, Failure> {

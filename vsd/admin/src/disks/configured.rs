@@ -16,11 +16,10 @@ use super::proposal::{Fate, Proposal};
 pub(super) fn check(proposal: &Proposal<'_>, sources: &DiskSources) -> Result<(), Failure> {
     let Proposal { before, after, .. } = proposal;
     let changes_copies = after.copies != before.copies;
-    let place = sources
-        .copies_place
-        .as_ref()
-        .filter(|_place| changes_copies)
-        .or(sources.dirs_place.as_ref());
+    let place = match &sources.copies_place {
+        Some(place) if changes_copies => Some(place),
+        _ => sources.dirs_place.as_ref(),
+    };
     let Some(place) = place else { return Ok(()) };
 
     let mut failure =

@@ -95,8 +95,8 @@ impl<'a> Proposal<'a> {
                 .hint("mount the new disk, and name its folder"));
         }
 
-        let listed = self.report.dirs.iter().find(|dir| Path::new(&dir.path) == new.path);
-        match listed.filter(|_dir| self.after.dirs.contains(&new.path)) {
+        let is_listed = self.after.dirs.contains(&new.path);
+        match self.report.dirs.iter().find(|dir| is_listed && Path::new(&dir.path) == new.path) {
             // Adding a disk that is being emptied calls that off.
             Some(dir) if key.is_some() && dir.is_readable() => {
                 if self.after.drain_dirs.contains(&new.path) {
@@ -154,8 +154,17 @@ impl<'a> Proposal<'a> {
             let was_removed = self.known.iter().any(|dir| is_named(disk, dir.id.0, &dir.path));
             return if was_removed { Ok(()) } else { Err(not_found(disk)) };
         };
-        self.retire(dir, if is_lost || !dir.is_readable() { Fate::Dropped } else { Fate::Leaving });
+        let can_be_emptied = !is_lost && dir.is_readable() && Self::is_in_place(dir);
+        self.retire(dir, if can_be_emptied { Fate::Leaving } else { Fate::Dropped });
         Ok(())
+    }
+
+    /// Whether a directory is still at its path. Its disk may have been swapped while the node ran.
+    fn is_in_place(dir: &v1::DirReport) -> bool {
+        match DirIdentity::read(Path::new(&dir.path)) {
+            Ok(found) => found.is_some_and(|identity| identity.dir == Some(DirId(dir.id))),
+            Err(_) => true,
+        }
     }
 
     fn retire(&mut self, dir: &'a v1::DirReport, fate: Fate) {

@@ -66,11 +66,28 @@ impl AdminService {
         caller: &Caller,
     ) -> Result<(), Failure> {
         let (state, catalog) = self.meta.catalog().await?;
-        let unprotected = catalog.assets().filter(|(_, asset, _)| {
-            asset.spare_members.is_some_and(|spare| spare == 0 || asset.is_damaged)
-        });
-        let unprotected: Vec<_> =
-            unprotected.map(|(id, asset, _)| (id, asset.logical_bytes)).collect();
+        let nodes = self.meta.node_infos(&state.view())?;
+        let storing = nodes.iter().filter(|node| node.has_role("storage") && !node.is_removed());
+        let absent_nodes =
+            storing.filter(|node| node.id != self.node.0 && !node.status().is_up()).count();
+
+        // Other nodes protect an asset only while they are up, and have their replicas.
+        let mut unprotected = Vec::new();
+        for (id, asset, _) in catalog.assets() {
+            let Some(spare) = asset.spare_members.map(usize::from) else { continue };
+            let is_owed = || {
+                state
+                    .view()
+                    .asset(id)
+                    .map(|record| record.is_some_and(|it| it.missing_replicas > 0))
+            };
+            if asset.is_damaged
+                || spare <= absent_nodes
+                || (spare == absent_nodes + 1 && is_owed()?)
+            {
+                unprotected.push((id, asset.logical_bytes));
+            }
+        }
         drop(catalog);
 
         let dirs = self.store.dirs();

@@ -24,6 +24,9 @@ const RETRY: Backoff = Backoff { first: FIRST_DELAY, max: INTERVAL };
 
 /// Runs the checks of this node that wake no disk, and records which have failed. With `fix` it corrects what it safely can.
 pub(crate) async fn run(config: &Arc<Config>, node: &Node, call: &Call, fix: bool) -> Vec<Check> {
+    // The disks may have changed since the start.
+    let config =
+        &Arc::new(Config { storage: node.store.dirs().storage().clone(), ..Config::clone(config) });
     let for_disks = config.clone();
     let checking = spawn_blocking(move || disk_checks::run(&for_disks));
     let mut checks = match timeout(DISK_TIMEOUT, checking).await {

@@ -65,8 +65,8 @@ impl Operations for OperationsService {
         reply(self.node.admin.change_disks(&call, request).await)
     }
 
-    async fn get_disk_work(&self, _: Request<v1::GetDiskWorkRequest>) -> Reply<v1::DiskWork> {
-        reply(self.node.admin.disk_work())
+    async fn get_disk_work(&self, request: Request<v1::GetDiskWorkRequest>) -> Reply<v1::DiskWork> {
+        reply(self.node.admin.disk_work(request.get_ref()))
     }
 
     async fn release_given_up(

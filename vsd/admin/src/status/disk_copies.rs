@@ -55,13 +55,17 @@ impl DiskSurvival {
         }
 
         let has_other_voters = nodes.iter().filter(|node| node.voter).count() > 1;
-        Some(if journal_disks(report, disks) < 2 && !has_other_voters {
-            Self::WithoutJournal
-        } else if report.encrypts {
-            Self::AnyDiskWithKey
-        } else {
-            Self::AnyDisk
-        })
+        Some(
+            if report.journal.as_ref().is_none_or(|journal| journal_disks(journal, disks) < 2)
+                && !has_other_voters
+            {
+                Self::WithoutJournal
+            } else if report.encrypts {
+                Self::AnyDiskWithKey
+            } else {
+                Self::AnyDisk
+            },
+        )
     }
 }
 
@@ -104,8 +108,7 @@ fn costliest_disk_videos(disks: &v1::DisksReport) -> Option<u64> {
 }
 
 /// Counts the working disks that hold the metadata journal.
-fn journal_disks(report: &v1::NodeReport, disks: &v1::DisksReport) -> usize {
-    let Some(journal) = &report.journal else { return 0 };
+pub(crate) fn journal_disks(journal: &v1::JournalReport, disks: &v1::DisksReport) -> usize {
     let holders = disks
         .dirs
         .iter()

@@ -4,7 +4,10 @@ use std::{
     collections::BTreeMap,
     fmt,
     path::{Path, PathBuf, absolute},
-    sync::{Arc, Mutex, Weak},
+    sync::{
+        Arc, Mutex, Weak,
+        atomic::{AtomicBool, Ordering::Relaxed},
+    },
     thread,
     time::{Duration, Instant},
 };
@@ -41,7 +44,7 @@ use vsd_store::{
 
 use super::sighting::{has_returned, look};
 use crate::{
-    disks::keeper::DiskKeeper,
+    disks::{keeper::DiskKeeper, report::DrainProgress},
     join::{
         chunk_dirs::{DirOpener, OpenDisk, all_unusable},
         registration::{NodeRegistration, registered_dirs},
@@ -56,8 +59,8 @@ use crate::{
 
 /// How often absent and leaving directories are looked at.
 const WATCH_INTERVAL: Duration = Duration::from_secs(1);
-/// How long a directory that was left out may take to close, before it is tried to open it again.
-const CLOSE_WAIT: Duration = Duration::from_secs(10);
+/// How long a directory that was left out may take to close. After that, its disk is taken to hang.
+const CLOSE_WAIT: Duration = Duration::from_secs(30);
 const CLOSE_POLL: Duration = Duration::from_millis(20);
 
 /// The parts of a node that a change of its disks concerns.
@@ -81,8 +84,17 @@ pub struct DiskManager {
     config: Mutex<Config>,
     /// Held from the plan of a change to its end.
     changing: tokio::sync::Mutex<()>,
-    /// The directories that were left out, for as long as something may hold their files open.
-    closing: Mutex<Vec<(PathBuf, Weak<Directory>)>>,
+    closing: Mutex<Vec<ClosingDir>>,
+    /// Set once the cluster knows of a fault in a directory that this node serves as healthy.
+    has_unnoticed_fault: AtomicBool,
+}
+
+/// A directory that was left out, whose files something may still hold open.
+#[derive(Debug)]
+struct ClosingDir {
+    path: PathBuf,
+    dir: Weak<Directory>,
+    since: Instant,
 }
 
 impl fmt::Debug for DiskParts {
@@ -105,6 +117,7 @@ impl DiskManager {
             config: Mutex::new(config),
             changing: tokio::sync::Mutex::default(),
             closing: Mutex::default(),
+            has_unnoticed_fault: AtomicBool::new(false),
         })
     }
 
@@ -134,7 +147,10 @@ impl DiskManager {
     /// See [`NodeRegistration::report_changes`].
     pub async fn report_faults(&self) -> Result<bool, Failure> {
         let DiskParts { meta, store, registration, .. } = &self.parts;
-        registration.lock().await.report_changes(meta, store.failed_fsyncs()).await
+        if !registration.lock().await.report_changes(meta, store.failed_fsyncs()).await? {
+            self.has_unnoticed_fault.store(true, Relaxed);
+        }
+        Ok(!self.has_unnoticed_fault.load(Relaxed))
     }
 
     /// Takes in the disks that appear, and removes those that are done leaving. It runs for ever.
@@ -199,7 +215,7 @@ impl DiskManager {
             DiskState::Drained => dir.chunk_bytes == 0,
             // Nothing can be deleted there.
             DiskState::ReadOnly => {
-                !keeper.needs_drain_copy()
+                keeper.drain_progress() == DrainProgress::Copied
                     && block_in_place(|| archive::list(Path::new(&dir.path))).is_empty()
             }
             _ => false,
@@ -227,7 +243,9 @@ impl DiskManager {
         } = &self.parts;
 
         // A failed sync must be known before its directory can be opened again (DSK-1).
-        self.report_faults().await?;
+        if !self.report_faults().await? {
+            return Err(Failure::new(ErrorCode::Busy, "this node is stopping"));
+        }
         let known = registered_dirs(&meta.read().await?.view(), meta.node())?;
 
         let old = store.dirs();
@@ -284,7 +302,9 @@ impl DiskManager {
         let paths: Vec<_> = open.iter().map(|dir| dir.path().to_owned()).collect();
         let topology = block_in_place(|| {
             let topology = Topology::detect_others(&config.storage, &paths, &devices)?;
-            absent_dirs::record(meta_dir, meta, &open)?;
+
+            // The journal may still be written to a directory that is left out now.
+            absent_dirs::record(meta_dir, meta, &[&open[..], &old[..]].concat())?;
             for dir in &added {
                 tracing::info!(dir = %dir.id(), path = %dir.path().display(), "a chunk directory is now in use");
                 given_up.admit(dir.path());
@@ -336,7 +356,11 @@ impl DiskManager {
             if dirs.iter().all(|open| open.path() != dir.path()) {
                 self.parts.given_up.forget(dir.path());
             }
-            lock(&self.closing).push((dir.path().to_owned(), Arc::downgrade(&dir)));
+            lock(&self.closing).push(ClosingDir {
+                path: dir.path().to_owned(),
+                dir: Arc::downgrade(&dir),
+                since: Instant::now(),
+            });
 
             thread::spawn(move || {
                 worker.shutdown();
@@ -347,16 +371,13 @@ impl DiskManager {
 
     fn closing_dirs(&self) -> Vec<PathBuf> {
         let mut closing = lock(&self.closing);
-        closing.retain(|(_, dir)| dir.strong_count() > 0);
-        closing.iter().map(|(path, _)| path.clone()).collect()
+        closing.retain(|it| it.dir.strong_count() > 0 && it.since.elapsed() < CLOSE_WAIT);
+        closing.iter().map(|it| it.path.clone()).collect()
     }
 
     /// Waits for a limited time until these paths are no longer locked by directories that were left out.
     async fn wait_until_closed(&self, paths: &[PathBuf]) {
-        let began = Instant::now();
-        while began.elapsed() < CLOSE_WAIT
-            && self.closing_dirs().iter().any(|path| paths.contains(path))
-        {
+        while self.closing_dirs().iter().any(|path| paths.contains(path)) {
             sleep(CLOSE_POLL).await;
         }
     }

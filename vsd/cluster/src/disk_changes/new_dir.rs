@@ -77,13 +77,17 @@ impl NewDir {
                 .all(|file| file.is_ok_and(|it| it.file_name() == "lost+found"))
             {
                 write_atomically(&self.path, IS_NEW, "")
-            } else if self.path.join(IDENTITY).exists() {
-                remove_file_if_exists(&self.path, IS_RETIRED)
             } else {
                 Ok(())
             }
         });
         created.map_err(|error| data_dir_error(&self.path, &error))
+    }
+
+    /// Removes the mark of a directory that was drained before, once the node uses it again.
+    pub fn unretire(&self) -> Result<(), Failure> {
+        remove_file_if_exists(&self.path, IS_RETIRED)
+            .map_err(|error| data_dir_error(&self.path, &error))
     }
 
     /// Returns a warning if systemd would make the directory read-only at the next start, unless it is told not to.
@@ -148,11 +152,10 @@ impl Sandbox {
             }
             _ => {
                 // The names of users may differ outside a container.
-                let user = User::from_uid(geteuid())
-                    .ok()
-                    .flatten()
-                    .filter(|_user| self != Self::Container);
-                let user = user.map_or_else(|| geteuid().to_string(), |user| user.name);
+                let user = match User::from_uid(geteuid()) {
+                    Ok(Some(user)) if self != Self::Container => user.name,
+                    _ => geteuid().to_string(),
+                };
                 format!("sudo install -d -o {user} {}", shell_quote_path(dir))
             }
         };

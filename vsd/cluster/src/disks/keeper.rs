@@ -11,7 +11,7 @@ use vsd_base::boxed;
 use vsd_meta::Meta;
 use vsd_store::storage::store::ChunkStore;
 
-use super::set_keeper::SetKeeper;
+use super::{report::DrainProgress, set_keeper::SetKeeper};
 
 /// Counts and restores the copies on this node's disks. It begins anew when the disks change.
 #[derive(Debug)]
@@ -42,9 +42,8 @@ impl DiskKeeper {
         self.current().is_idle()
     }
 
-    /// Whether a chunk in a draining directory may still have to be copied.
-    pub fn needs_drain_copy(&self) -> bool {
-        self.current().needs_drain_copy()
+    pub fn drain_progress(&self) -> DrainProgress {
+        self.current().drain_progress()
     }
 
     /// Counts again whenever chunks or videos have changed. It runs for ever.

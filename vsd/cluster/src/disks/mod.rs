@@ -6,5 +6,5 @@ mod damage_search;
 pub(crate) mod dir_notes;
 pub mod keeper;
 pub(crate) mod policy;
-mod report;
+pub mod report;
 mod set_keeper;

@@ -15,12 +15,44 @@ use vsd_core_engine::{
     },
     storage::directories::WritePreference,
 };
+use vsd_core_state::meta::{View, table::AssetIdState};
 use vsd_store::storage::{dir_set::DirSet, store::ChunkStore};
 
 use super::dir_notes::DirNotes;
 
 /// How many scattered assets a heartbeat names.
 const NAMED_ASSETS_MAX: usize = 5;
+
+/// How far the chunks of the draining directories are copied to the others.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum DrainProgress {
+    /// This is also assumed while the count is outdated.
+    #[default]
+    Copying,
+    /// What is left cannot be read.
+    Stranded,
+    Copied,
+}
+
+impl DrainProgress {
+    /// Open uploads and given-up histories count too, and only the chunks of deleted assets do not.
+    pub(super) fn of(assets: &BTreeMap<AssetId, Arc<AssetCopies>>, view: &View<'_>) -> Self {
+        let is_any = |is_left: fn(&AssetCopies) -> bool| {
+            let mut left = assets.iter().filter(|(_, copies)| is_left(copies));
+            left.any(|(id, _)| {
+                !view.asset_id_state(*id).is_ok_and(|state| state == AssetIdState::Dead)
+            })
+        };
+
+        if is_any(|copies| copies.needs_drain_copy) {
+            Self::Copying
+        } else if is_any(|copies| copies.is_stranded) {
+            Self::Stranded
+        } else {
+            Self::Copied
+        }
+    }
+}
 
 /// The census in terms of the videos that are not in the trash.
 #[derive(Clone, Debug, Default)]
@@ -30,8 +62,6 @@ pub(super) struct VideoCounts {
     degraded: VideoTally,
     scattered: VideoTally,
     scattered_assets: Vec<u64>,
-    /// Whether a chunk in a draining directory still has to be copied.
-    pub(super) needs_drain_copy: bool,
     /// The copies beyond the first of each chunk.
     extra_copies: u64,
     /// The counts hold only while these are the reliable directories.
@@ -54,7 +84,6 @@ impl VideoCounts {
                 counts.degraded.add(videos, asset.is_pack);
             }
 
-            counts.needs_drain_copy |= copies.needs_drain_copy;
             if asset.spare_members == Some(0) {
                 if copies.is_scattered && videos > 0 {
                     counts.scattered.add(videos, asset.is_pack);

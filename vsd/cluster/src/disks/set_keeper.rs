@@ -37,7 +37,7 @@ use vsd_store::storage::{dir_set::DirSet, store::ChunkStore};
 use super::{
     damage_search,
     dir_notes::DirNotes,
-    report::{VideoCounts, describe, reliable_dirs},
+    report::{DrainProgress, VideoCounts, describe, reliable_dirs},
 };
 
 const COUNT_INTERVAL: Duration = Duration::from_secs(1);
@@ -57,7 +57,8 @@ pub(super) struct SetKeeper {
     census: Mutex<Census>,
     /// `None` until the first count has ended.
     counts: Mutex<Option<VideoCounts>>,
-    /// The state of the directories that `counts` holds for.
+    drain: Mutex<DrainProgress>,
+    /// The state of the directories that `counts` and `drain` hold for.
     counted_dirs: Mutex<Vec<DirChanges>>,
     /// The state of the directories before the last pass that has ended.
     reconciled_dirs: Mutex<Vec<DirChanges>>,
@@ -85,6 +86,7 @@ impl SetKeeper {
             dirs,
             census: Mutex::default(),
             counts: Mutex::default(),
+            drain: Mutex::default(),
             counted_dirs: Mutex::default(),
             reconciled_dirs: Mutex::default(),
             notes,
@@ -121,10 +123,9 @@ impl SetKeeper {
             && (dirs.len() < 2 || *lock(&self.reconciled_dirs) == dirs)
     }
 
-    /// Whether a chunk in a draining directory still has to be copied. That is assumed while the count is outdated.
-    pub(super) fn needs_drain_copy(&self) -> bool {
-        *lock(&self.counted_dirs) != self.changes()
-            || lock(&self.counts).as_ref().is_none_or(|counts| counts.needs_drain_copy)
+    pub(super) fn drain_progress(&self) -> DrainProgress {
+        let is_current = *lock(&self.counted_dirs) == self.changes();
+        if is_current { *lock(&self.drain) } else { DrainProgress::Copying }
     }
 
     /// Counts again whenever chunks or videos have changed. It runs for ever.
@@ -147,10 +148,12 @@ impl SetKeeper {
             let entry = Some(self.meta.local().applied().ok());
             if entry != counted_entry {
                 match self.meta.catalog().await {
-                    Ok((_, catalog)) => {
+                    Ok((state, catalog)) => {
                         let counts =
                             block_in_place(|| VideoCounts::of(&assets, &catalog, reliable_dirs));
                         *lock(&self.counts) = Some(counts);
+                        let drain = block_in_place(|| DrainProgress::of(&assets, &state.view()));
+                        *lock(&self.drain) = drain;
                         lock(&self.counted_dirs).clone_from(&counted_dirs);
                         counted_entry = entry;
                     }

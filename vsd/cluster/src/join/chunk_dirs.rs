@@ -24,8 +24,9 @@ use vs_client::cli::complete_hint;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::DirId,
+    text::shell_quote_path,
 };
-use vsd_base::config::{Config, node_spec};
+use vsd_base::config::{Config, DiskRecord, node_spec};
 use vsd_core_engine::storage::{Disk, EngineConfig, OpenError, cipher::KeyRing};
 use vsd_core_state::meta::table::{DirRecord, DirState};
 use vsd_meta::{
@@ -36,7 +37,7 @@ use vsd_store::storage::{
     dir_set::{Arrangement, UnusableDir},
     directory::{DirLimits, Directory},
     disk::RealDisk,
-    identity::{ClaimError, ClaimedDir, DirOwner},
+    identity::{ClaimError, ClaimedDir, DirOwner, IDENTITY, IS_NEW},
     key_file::{LOST_KEY_HINT, keys_of_dir},
     store::ChunkStore,
     topology::Topology,
@@ -232,7 +233,7 @@ pub async fn open_storage_dirs(
     let claimed_count = claimed.len();
     let dirs = opener.open(claimed, &ids, &known);
     if dirs.is_empty() {
-        return Err(all_unusable(opener.unusable));
+        return Err(cannot_start(config, opener.unusable));
     }
 
     // This comes second, since an encrypted directory can name the key that it needs.
@@ -296,6 +297,24 @@ pub(crate) fn all_unusable(unusable: Vec<UnusableDir>) -> Failure {
         failure = failure.because(format!("{}: {why}", path.display()));
     }
     failure
+}
+
+/// The same for a start, after which `vsctl` cannot help.
+fn cannot_start(config: &Config, unusable: Vec<UnusableDir>) -> Failure {
+    let missing = unusable.iter().find(|dir| dir.id.is_some() && !dir.path.join(IDENTITY).exists());
+    let Some(path) = missing.map(|dir| shell_quote_path(&dir.path)) else {
+        return all_unusable(unusable);
+    };
+
+    let mut failure = all_unusable(unusable);
+    if config.has_recorded_dirs() {
+        let record = DiskRecord::path(&config.node.data_dir);
+        failure = failure.because(format!(
+            "if its disk has another mount point now, correct {}",
+            record.display()
+        ));
+    }
+    failure.hint(format!("mount its disk; to begin anew on an empty one, run `mkdir -p {path} && touch {path}/{IS_NEW}`"))
 }
 
 /// Stores the cluster's id in a directory. False if its `fsck.toml` cannot be removed: it would

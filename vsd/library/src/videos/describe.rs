@@ -260,9 +260,11 @@ impl Library {
         let tags = record.tags.iter();
         let video = v1::Video {
             is_unchanged: false,
-            disk_copies: context
-                .disk_copies
-                .filter(|_copies| asset.tier().is_none() && !asset.damaged),
+            disk_copies: if asset.tier().is_none() && !asset.damaged {
+                context.disk_copies
+            } else {
+                None
+            },
             sha256: asset.sha256.map(|hash| hash.0.to_vec()).unwrap_or_default(),
             is_backed_up: !backups.is_empty(),
             backups: if context.caller.has(Scope::Operate) { backups } else { Vec::new() },

@@ -30,6 +30,7 @@ use vsd_base::{
     system::{print, rfc3339, wall_ms},
 };
 use vsd_cluster::{
+    disk_changes::new_dir::DIR_NAME,
     join::{data_dir, replacement::Replacement, setup},
     journal::{
         key_files::{self, KeyFiles},
@@ -67,7 +68,11 @@ const CONFIG_FILE: &str = "recovered.toml";
 pub(super) fn run(args: &RecoverArgs, named: &[PathBuf], given: &Config) -> Result<(), Failure> {
     let mut config = given.clone();
     if !named.is_empty() {
-        config.storage.dirs = distinct_absolute(named).into_iter().collect();
+        // A disk may be named by the folder that it is mounted on.
+        let within = |folder: &PathBuf| Some(folder.join(DIR_NAME)).filter(|dir| dir.is_dir());
+        let dirs: Vec<_> =
+            named.iter().map(|folder| within(folder).unwrap_or_else(|| folder.clone())).collect();
+        config.storage.dirs = distinct_absolute(&dirs).into_iter().collect();
     }
     let root = &config.node.data_dir;
     let configured = Vec::from_iter(distinct_absolute(&given.storage.dirs));
@@ -351,13 +356,16 @@ fn report_intact(root: &Path) -> Result<(), Failure> {
     ))
 }
 
-/// Records the directories of this recovery, with the number of copies that the journal has saved.
+/// Adds the directories of this recovery to the record of disks. A mirror stays one if either that or the journal says so.
 fn record_disks(survey: &DiskSurvey, config: &Config) -> Result<(), Failure> {
-    let saved = journal_access::saved_config(survey);
+    let surviving = &config.disks.record;
+    let saved_copies = journal_access::saved_config(survey).map_or(0, |saved| saved.storage.copies);
     let record = DiskRecord {
-        dirs: distinct_absolute(&config.storage.dirs).into_iter().collect(),
-        copies: saved.map_or(config.storage.copies, |saved| saved.storage.copies),
-        removed_keys: config.disks.record.removed_keys.clone(),
+        dirs: distinct_absolute(&[&surviving.dirs[..], &config.storage.dirs].concat())
+            .into_iter()
+            .collect(),
+        copies: surviving.copies.max(saved_copies),
+        removed_keys: surviving.removed_keys.clone(),
         ..DiskRecord::default()
     };
     record.write(&config.node.data_dir)

@@ -35,6 +35,8 @@ pub struct AssetCopies {
     /// Whether a chunk in a draining directory can be copied, and whether one can be deleted there.
     pub needs_drain_copy: bool,
     pub(super) needs_drain_delete: bool,
+    /// Whether a chunk in a draining directory has no intact copy anywhere.
+    pub is_stranded: bool,
     /// The number of its chunks with an intact copy on each disk.
     pub(super) chunks_by_disk: BTreeMap<DiskId, u64>,
 }
@@ -52,7 +54,10 @@ impl AssetCopies {
             *self.chunks_by_disk.entry(*disk).or_default() += chunks;
         }
         match readable.len() {
-            0 => return,
+            0 => {
+                self.is_stranded |= holders.all().any(|dir| views[dir].is_draining);
+                return;
+            }
             1 => self.sole_dirs.extend(&holders.intact),
             _ => {}
         }
