@@ -112,14 +112,20 @@ impl Triage {
     }
 
     fn task_for(&self, asset: &AssetCopies) -> Option<Task> {
-        let mut open = self.views.iter().filter(|view| view.takes_copies());
-        let has_other_disk = open.any(|view| asset.chunks_missing_on(view.disk) > 0);
+        let open = || self.views.iter().filter(|view| view.takes_copies());
+        let has_other_disk = open().any(|view| asset.chunks_missing_on(view.disk) > 0);
+
+        // A directory may also be drained into another one on its own disk.
+        let draining = || self.views.iter().filter(|view| view.is_draining);
+        let has_neighbour = open().any(|view| draining().any(|other| other.disk == view.disk));
 
         if asset.can_heal {
             Some(Task::Heal)
         } else if asset.is_degraded && self.rebuilds && has_other_disk {
             Some(Task::Rebuild)
-        } else if asset.needs_drain_delete || (asset.needs_drain_copy && has_other_disk) {
+        } else if asset.needs_drain_delete
+            || (asset.needs_drain_copy && (has_other_disk || has_neighbour))
+        {
             Some(Task::Drain)
         } else if asset.has_surplus && self.copies != Copies::Unset {
             Some(Task::Trim)
