@@ -63,7 +63,7 @@ fn a_mirror_changes_its_disks_through_power_cuts() {
     assert!(
         !vsctl(&tools, "show @last").ok().says(&["any one disk"]).out().contains("no redundancy")
     );
-    vsctl(&tools, "disk rm d2 --yes").fails(6, "E_CONFLICT").says(&["a mirror needs two disks"]);
+    vsctl(&tools, "disk rm d2 --yes").fails(6, "VS-E0601").says(&["a mirror needs two disks"]);
 
     // The power fails before anything is copied, and again at some moment of the copying.
     tools.configure(&[("repair.rate", "64KiB/s")]);
@@ -96,7 +96,7 @@ fn a_mirror_changes_its_disks_through_power_cuts() {
     shell(root.path(), "umount c && mkfs.ext4 -qF c.img && mount -o loop c.img c");
     node.restart();
     vsctl(&tools, &format!("disk add {}", at("c")))
-        .fails(6, "E_CONFLICT")
+        .fails(6, "VS-E0601")
         .says(&["vsctl disk replace d3"]);
     vsctl(&tools, &format!("disk replace d3 {} --yes", at("c")))
         .ok()

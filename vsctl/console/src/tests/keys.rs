@@ -242,5 +242,5 @@ fn nothing_is_changed_on_the_word_of_an_old_status() {
 
 #[test]
 fn only_a_playground_has_faults() {
-    assert_eq!(offered_keys(&Scene::new(3, &[])), "Rdlprsx");
+    assert_eq!(offered_keys(&Scene::new(3, &[])), "Radlprsx");
 }

@@ -114,7 +114,7 @@ fn control_characters_of_a_title_are_escaped() {
         NOW_MS,
     );
 
-    for keys in ["4", "0⏎"] {
+    for keys in ["6", "0⏎"] {
         press(&mut console, keys);
         assert!(text_of(&console).contains(r"a\u{1b}[2J\u{202e}b"));
     }
@@ -139,7 +139,7 @@ fn no_size_panics() {
         (400, 120),
     ] {
         console.resize(Rect::new(0, 0, columns, lines));
-        for key in "→→→→⏎⎋1G⏎l⎋⎋2345⏎⎋678⏎⎋9⏎⎋?⎋4r⏎⎋1K⎋/名⎋0".chars()
+        for key in "→→→→⏎⎋1G⏎l⎋⎋2345⏎⎋678⏎⎋9⏎⎋?⎋6r⏎⎋3a/名⎋1K⎋/名⎋0".chars()
         {
             press(&mut console, &key.to_string());
             text_of(&console);

@@ -58,12 +58,13 @@ impl AdminService {
         &self,
         request: &v1::GetDiskWorkRequest,
     ) -> Result<v1::DiskWork, Failure> {
-        // In this order, the report is no older than what is said about it.
+        // In this order, the report is no older than what is said about it, and no change goes unnoticed.
+        let was_idle = self.disks.is_idle();
         let progress = Progress {
             drain_dirs: self.disk_manager.config().storage.drain_dirs,
             leaving_dirs: self.disk_manager.leaving_dirs(),
             drain: self.disks.drain_progress(),
-            is_idle: self.disks.is_idle(),
+            is_idle: was_idle && self.disks.is_idle(),
             keeps_given_up: self.given_up.has_journals(),
             journal: self.meta.journal_report().filter(|journal| !journal.is_optional),
             report: self.disks.report(),

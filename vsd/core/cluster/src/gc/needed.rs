@@ -33,6 +33,25 @@ pub enum NeededChunks {
     Only(BTreeSet<ChunkHash>),
 }
 
+/// Lists the data and parity chunks in the library's manifest of an asset, if it has one.
+///
+/// # Errors
+/// When the metadata cannot be read.
+pub fn named_chunks(id: AssetId, library: View<'_>) -> Result<Vec<ChunkHash>, TableError> {
+    if library.asset_id_state(id)? != AssetIdState::Live {
+        return Ok(Vec::new());
+    }
+
+    let mut hashes = Vec::new();
+    let asset = library.asset(id)?;
+    for part in asset.iter().flat_map(|asset| library.parts_of(asset)) {
+        let part = part?;
+        let parity = part.parity.iter().flat_map(|stripe| &stripe.chunks);
+        hashes.extend(part.chunks().chain(parity).map(|chunk| chunk.hash));
+    }
+    Ok(hashes)
+}
+
 /// The chunks that one node has to keep, according to one state of the metadata.
 #[derive(Debug)]
 pub struct NodeRetention<'a> {
@@ -161,23 +180,4 @@ pub fn retain_needed(view: View<'_>, node: NodeId, asset: AssetId, keys: &mut Ve
         Ok(NeededChunks::Only(needed)) => keys.retain(|key| needed.contains(&key.hash)),
         Ok(NeededChunks::All | NeededChunks::Unallocated) | Err(_) => {}
     }
-}
-
-/// Lists the data and parity chunks in the library's manifest of an asset, if it has one.
-///
-/// # Errors
-/// When the metadata cannot be read.
-pub fn named_chunks(id: AssetId, library: View<'_>) -> Result<Vec<ChunkHash>, TableError> {
-    if library.asset_id_state(id)? != AssetIdState::Live {
-        return Ok(Vec::new());
-    }
-
-    let mut hashes = Vec::new();
-    let asset = library.asset(id)?;
-    for part in asset.iter().flat_map(|asset| library.parts_of(asset)) {
-        let part = part?;
-        let parity = part.parity.iter().flat_map(|stripe| &stripe.chunks);
-        hashes.extend(part.chunks().chain(parity).map(|chunk| chunk.hash));
-    }
-    Ok(hashes)
 }
