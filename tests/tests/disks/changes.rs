@@ -133,7 +133,7 @@ fn a_disk_goes_only_with_its_videos_safe_or_named() {
     vsctl(&tools, &format!("{add} --yes")).ok().says(&["same disk as another"]);
     vsctl(&tools, "disk mirror on").exits_nonzero().says(&["a mirror needs two disks"]);
     vsctl(&tools, "disk drain d1").ok().says(&["d1 is empty"]);
-    for expected in ["still uses the disk", "nothing to change"] {
+    for expected in ["still uses the disk", "nothing more to change"] {
         vsctl(&tools, "disk rm d1 --yes").ok().says(&[expected]);
     }
     node.stop(Signal::SIGTERM);
@@ -160,6 +160,29 @@ fn a_disk_goes_only_with_its_videos_safe_or_named() {
     await_damaged(&tools, 0);
     video.assert_downloads(&tools, &[]);
     assert_eq!(fs::read_to_string(disk.join("notes.txt")).expect("it is still there"), "mine");
+}
+
+#[test]
+fn a_replaced_disk_keeps_its_videos_until_all_are_copied() {
+    let mut node = Node::start(&[]);
+    let tools = node.tools().clone();
+    let own = node.data_dir().join("chunks").display().to_string();
+    let new = disk_path(&node, 1);
+    fs::create_dir(&new).expect("the folder is created");
+    node.add_setting(&format!("storage.disk_names={own}=old,{}/vstack=new", new.display()));
+    node.stop(Signal::SIGTERM);
+    node.restart();
+    let videos = [1, 2, 3, 4, 5, 6].map(|number| store(&tools, number));
+
+    tools.configure(&[("repair.rate", "64KiB/s")]);
+    must(&tools, &format!("disk replace d1 {} --yes --no-wait", new.display()));
+    await_disks(&tools, |disks| disks.len() == 2 && sum(&disks[1..], "chunk_bytes") > 0);
+    node.kill();
+    unmount(&node, 1);
+    node.restart();
+
+    videos.iter().for_each(|video| video.assert_downloads(&tools, &[]));
+    vsctl(&tools, "disk rm d1 --yes").exits_nonzero().says(&["because d2 has failed"]);
 }
 
 #[test]

@@ -14,6 +14,8 @@ pub(super) struct AssetGoal {
     pub(super) destination: Option<usize>,
     /// Whether a mirror gets its missing copies now.
     pub(super) rebuilds: bool,
+    /// Whether draining directories keep their copies for now.
+    pub(super) spares_draining: bool,
 }
 
 /// The changes for one chunk, in the order in which they are made.
@@ -40,6 +42,8 @@ impl ChunkPlan {
             holders.all().filter(|dir| is_complete && !keep.contains(dir)).collect();
         delete
             .retain(|dir| views[*dir].is_reliable() && (drops_surplus || views[*dir].is_draining));
+
+        delete.retain(|dir| !(goal.spares_draining && views[*dir].is_draining));
 
         let mut write = goal.order.clone();
         write.retain(|dir| {

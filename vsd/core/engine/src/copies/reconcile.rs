@@ -59,7 +59,7 @@ impl Pass {
         census: &Census,
         permissions: Permissions,
     ) -> Option<Round> {
-        let triage = Triage::new(host, permissions);
+        let triage = Triage::new(host, census, permissions);
         let mut due = Vec::new();
         for (asset, copies) in census.assets() {
             let task = triage.task_for(copies).filter(|task| !self.tried.contains(&(asset, *task)));
@@ -79,7 +79,12 @@ impl Pass {
         self.tried.extend(&tasks);
 
         let keys = list_needed(host, &tasks.iter().map(|(asset, _)| *asset).collect());
-        (!tasks.is_empty()).then_some(Round { tasks, keys, rebuilds: triage.rebuilds })
+        (!tasks.is_empty()).then_some(Round {
+            tasks,
+            keys,
+            rebuilds: triage.rebuilds,
+            spares_draining: triage.spares_draining,
+        })
     }
 }
 
@@ -89,12 +94,15 @@ struct Triage {
     copies: Copies,
     rebuilds: bool,
     gathers: bool,
+    /// Whether a draining directory has another one on its own disk that takes copies.
+    drains_within_disk: bool,
+    spares_draining: bool,
     /// The directory that balancing fills, and about how many more chunks it should get.
     imbalance: Option<(usize, u64)>,
 }
 
 impl Triage {
-    fn new(host: &impl ReconcilerHost, permissions: Permissions) -> Self {
+    fn new(host: &impl ReconcilerHost, census: &Census, permissions: Permissions) -> Self {
         let views = host.views();
         let copies = host.copies();
         let rebuilds = copies == Copies::Two && permissions.may_rebuild;
@@ -108,24 +116,27 @@ impl Triage {
         let imbalance = if rebuilds { find_imbalance(&views) } else { None };
         let imbalance = imbalance.map(|(dir, bytes)| (dir, bytes / mean_chunk_bytes));
 
-        Self { views, copies, rebuilds, gathers, imbalance }
+        // A new disk is the likeliest to fail, so the old one keeps all until all is copied. One disk may lack the room for that.
+        let has_neighbour = |dir: &DirView| {
+            views.iter().any(|other| other.takes_copies() && other.disk == dir.disk)
+        };
+        let drains_within_disk = views.iter().any(|view| view.is_draining && has_neighbour(view));
+        let spares_draining =
+            !drains_within_disk && census.assets().any(|(_, asset)| asset.needs_drain_copy);
+        Self { views, copies, rebuilds, gathers, drains_within_disk, spares_draining, imbalance }
     }
 
     fn task_for(&self, asset: &AssetCopies) -> Option<Task> {
-        let open = || self.views.iter().filter(|view| view.takes_copies());
-        let has_other_disk = open().any(|view| asset.chunks_missing_on(view.disk) > 0);
-
-        // A directory may also be drained into another one on its own disk.
-        let draining = || self.views.iter().filter(|view| view.is_draining);
-        let has_neighbour = open().any(|view| draining().any(|other| other.disk == view.disk));
+        let mut open = self.views.iter().filter(|view| view.takes_copies());
+        let has_other_disk = open.any(|view| asset.chunks_missing_on(view.disk) > 0);
+        let can_drain = (asset.needs_drain_delete && !self.spares_draining)
+            || (asset.needs_drain_copy && (has_other_disk || self.drains_within_disk));
 
         if asset.can_heal {
             Some(Task::Heal)
         } else if asset.is_degraded && self.rebuilds && has_other_disk {
             Some(Task::Rebuild)
-        } else if asset.needs_drain_delete
-            || (asset.needs_drain_copy && (has_other_disk || has_neighbour))
-        {
+        } else if can_drain {
             Some(Task::Drain)
         } else if asset.has_surplus && self.copies != Copies::Unset {
             Some(Task::Trim)
@@ -145,6 +156,7 @@ pub struct Round {
     tasks: Vec<(AssetId, Task)>,
     keys: BTreeMap<AssetId, Vec<ChunkKey>>,
     rebuilds: bool,
+    spares_draining: bool,
 }
 
 impl Round {
@@ -199,6 +211,7 @@ impl Round {
             refusing: Vec::new(),
             destination,
             rebuilds: self.rebuilds,
+            spares_draining: self.spares_draining,
         }
     }
 }
