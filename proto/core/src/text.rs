@@ -83,7 +83,11 @@ pub fn copies_on_nodes(nodes: usize) -> String {
 /// How one machine keeps its videos: `2 copies, on 2 disks`.
 #[must_use]
 pub fn copies_on_disks(disks: u64) -> String {
-    if disks == 1 { "1 copy".to_owned() } else { format!("{disks} copies, on {disks} disks") }
+    match disks {
+        0 => "no intact copy".to_owned(),
+        1 => "1 copy".to_owned(),
+        _ => format!("{disks} copies, on {disks} disks"),
+    }
 }
 
 #[cfg(test)]

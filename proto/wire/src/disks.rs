@@ -10,12 +10,11 @@ pub fn lone_storage_node(nodes: &[v1::NodeInfo]) -> Option<&v1::NodeInfo> {
     storing.next().is_none().then_some(first)
 }
 
-/// Returns on how many disks each video is, if one node stores the library and has counted its copies.
+/// Returns on how many disks each video is, if one node stores the library. A second copy counts once it was counted.
 #[must_use]
 pub fn disk_copies(nodes: &[v1::NodeInfo]) -> Option<u32> {
     let disks = lone_storage_node(nodes)?.report.as_ref()?.disks.as_ref()?;
-    let is_single = disks.copies != Some(2);
-    (is_single || disks.is_counted).then(|| if disks.is_mirrored() { 2 } else { 1 })
+    Some(if disks.is_mirrored() { 2 } else { 1 })
 }
 
 impl v1::DisksReport {

@@ -5,13 +5,13 @@ use vs_core::id::{JobId, NodeId};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Pane {
     Nodes,
+    Activity,
     Consensus,
     Disks,
     Jobs,
     Watching,
     Videos,
     Events,
-    Activity,
     Problems,
 }
 
@@ -19,25 +19,25 @@ impl Pane {
     /// In the order of their number keys, from 1, which is the order in which a large screen is read.
     pub(crate) const ALL: [Self; 9] = [
         Self::Nodes,
+        Self::Activity,
         Self::Consensus,
         Self::Disks,
         Self::Jobs,
         Self::Watching,
         Self::Videos,
         Self::Events,
-        Self::Activity,
         Self::Problems,
     ];
 
     /// The panes that share one box on a small screen.
     pub(crate) const TABS: [Self; 7] = [
+        Self::Activity,
         Self::Consensus,
         Self::Disks,
         Self::Jobs,
         Self::Watching,
         Self::Videos,
         Self::Events,
-        Self::Activity,
     ];
 
     /// The position in [`Self::ALL`].

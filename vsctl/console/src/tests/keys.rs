@@ -103,7 +103,7 @@ fn a_dead_node_is_given_up_and_a_live_one_drained_first() {
 #[test]
 fn the_keys_of_a_job_depend_on_its_state() {
     let mut console = healthy();
-    assert_eq!(press(&mut console, "4rpn"), plan_of(Operation::PauseJob(JobId(7))));
+    assert_eq!(press(&mut console, "5rpn"), plan_of(Operation::PauseJob(JobId(7))));
     assert_eq!(press(&mut console, "↓prn"), plan_of(Operation::RetryJob(JobId(6))));
 }
 
@@ -111,12 +111,12 @@ fn the_keys_of_a_job_depend_on_its_state() {
 fn a_redundancy_is_chosen_from_a_menu() {
     let change =
         Operation::SetRedundancy { video: "Harbour".to_owned(), scheme: "erasure".to_owned() };
-    assert_eq!(press(&mut healthy(), "6rG⏎"), plan_of(change));
+    assert_eq!(press(&mut healthy(), "7rG⏎"), plan_of(change));
 }
 
 #[test]
 fn enter_plays_in_the_enlarged_videos() {
-    assert_eq!(press(&mut healthy(), "6↓⏎"), [Effect::Play("Regatta 1998".to_owned())]);
+    assert_eq!(press(&mut healthy(), "7↓⏎"), [Effect::Play("Regatta 1998".to_owned())]);
 }
 
 #[test]
@@ -130,12 +130,14 @@ fn a_disk_is_replaced_by_the_folder_that_is_typed() {
         DiskChange::Replace { disk: disk.expect("it has a disk"), folder: "/mnt/new q".to_owned() };
 
     // Keys that close other dialogs are letters of the path here.
-    assert_eq!(press(&mut console, "3r/mnt/new q⏎"), plan_of(Operation::Disk(NodeId(1), change)));
+    assert_eq!(press(&mut console, "4r/mnt/new q⏎"), plan_of(Operation::Disk(NodeId(1), change)));
 }
 
 #[test]
 fn the_panes_are_numbered_in_reading_order() {
-    let mut panes = healthy().areas().panes;
+    let areas = healthy().areas();
+    let mut panes = areas.panes;
+    panes.push((Pane::Activity, areas.graphs.expect("there is room for them")));
     panes.sort_by_key(|(_, area)| (area.y, area.x));
     assert!(panes.iter().map(|(pane, _)| pane.index()).is_sorted(), "{panes:?}");
 }
@@ -183,7 +185,7 @@ fn letters_of_a_filter_are_no_keys() {
 #[test]
 fn the_cluster_decides_which_videos_match() {
     let mut console = healthy();
-    press(&mut console, "6/boat⏎");
+    press(&mut console, "7/boat⏎");
     assert_eq!(console.subscriptions().video_words, "boat");
 
     console.apply(

@@ -40,7 +40,7 @@ fn no_quorum() {
 #[test]
 fn the_details_of_a_video_have_its_map() {
     let mut console = Scene::new(5, &[1]).open(80, 24);
-    press(&mut console, "60⏎");
+    press(&mut console, "70⏎");
 
     let map = Ok(Box::new(Census::new(Scheme::REPLICATED, 5).without(&[1]).map()));
     console.apply([Update::Map { video: console.subscriptions().chunk_map.unwrap(), map }], NOW_MS);
@@ -114,7 +114,7 @@ fn control_characters_of_a_title_are_escaped() {
         NOW_MS,
     );
 
-    for keys in ["6", "0⏎"] {
+    for keys in ["7", "0⏎"] {
         press(&mut console, keys);
         assert!(text_of(&console).contains(r"a\u{1b}[2J\u{202e}b"));
     }
@@ -139,7 +139,7 @@ fn no_size_panics() {
         (400, 120),
     ] {
         console.resize(Rect::new(0, 0, columns, lines));
-        for key in "→→→→⏎⎋1G⏎l⎋⎋2345⏎⎋678⏎⎋9⏎⎋?⎋6r⏎⎋3a/名⎋1K⎋/名⎋0".chars()
+        for key in "→→→→⏎⎋1G⏎l⎋⎋2345⏎⎋678⏎⎋9⏎⎋?⎋7r⏎⎋4a/名⎋1K⎋/名⎋0".chars()
         {
             press(&mut console, &key.to_string());
             text_of(&console);

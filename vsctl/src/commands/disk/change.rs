@@ -268,8 +268,10 @@ async fn follow(
         let asked = app.call_node("GetDiskWork", operations.get_disk_work(request.clone()));
         let work = asked.await.map_err(|failure| failure.hint(goes_on))?;
 
-        total = total.max(work.bytes_left);
-        task.set(total - work.bytes_left, total);
+        if total == 0 {
+            total = work.bytes_left;
+        }
+        task.set(total.saturating_sub(work.bytes_left), total);
         task.note(&sanitize(&work.why));
         if awaits_goal && (work.old_dir() == goal || work.old_dir() == OldDir::Removed) {
             awaits_goal = false;
@@ -310,6 +312,8 @@ fn old_disk_line(fate: OldDir, plan: &v1::DiskPlan, node: NodeId) -> String {
     let old = old_name(plan);
     if fate == OldDir::Drained {
         format!("✓ {old} is empty; before you unplug it, run `vsctl disk rm {old} --node {node}`")
+    } else if plan.added_path == plan.old_path {
+        format!("✓ {old} is out, and the new disk has taken its place")
     } else if plan.keeps_old_disk {
         format!("✓ {old} is out, but the node still uses the disk at {}", sanitize(&plan.old_path))
     } else {

@@ -55,7 +55,7 @@ pub(super) fn announce(change: &Change, plan: &v1::DiskPlan, app: &App) -> anyho
 
 fn lines(change: &Change, plan: &v1::DiskPlan, style: &Style) -> Vec<String> {
     if plan.is_unchanged {
-        return vec!["plan: nothing to change".to_owned()];
+        return vec!["plan: nothing more to change".to_owned()];
     }
 
     let old = format!("{} ({})", old_name(plan), sanitize(&plan.old_path));

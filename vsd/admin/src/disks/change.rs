@@ -20,8 +20,8 @@ use vsd_cluster::disk_changes::{
     new_dir::{NewDir, is_on_system_disk},
 };
 use vsd_core_engine::storage::Disk;
-use vsd_core_state::meta::table::SettingName;
-use vsd_store::storage::{disk::ReadOnlyDisk, key_file::key_file};
+use vsd_core_state::meta::table::{DirRecord, SettingName};
+use vsd_store::storage::{disk::ReadOnlyDisk, identity::DirIdentity, key_file::key_file};
 
 use super::{
     configured,
@@ -70,9 +70,18 @@ impl AdminService {
             return Ok(plan);
         }
 
+        if let Some(new) = &proposal.added {
+            block_in_place(|| self.check_not_foreign(new, &known))?;
+        }
         block_in_place(|| self.add_forecast(&mut plan, &proposal, &config))?;
         if let Some((dir, Fate::Dropped)) = proposal.old {
             self.add_losses(&mut plan, &call.caller).await?;
+            if request.lost && dir.keeps_copies() {
+                plan.warnings.push(format!(
+                    "{} still works; without `--lost` its videos are moved first",
+                    name_of(dir)
+                ));
+            }
             if dir.is_readable() && self.given_up.has_journals() {
                 plan.warnings.push(
                     "it may hold videos that a recovery has given up; see `vsctl status`"
@@ -98,6 +107,24 @@ impl AdminService {
         call.audit(format!("disks of {}", self.node));
         self.carry_out(&change, &proposal).await?;
         Ok(plan)
+    }
+
+    fn check_not_foreign(&self, new: &NewDir, known: &[DirRecord]) -> Result<(), Failure> {
+        let Ok(Some(found)) = DirIdentity::read(&new.path) else { return Ok(()) };
+        let is_own = found.node == self.node || known.iter().any(|dir| dir.key == found.key);
+        if is_own && found.cluster == self.meta.cluster_id() {
+            return Ok(());
+        }
+
+        let what = format!(
+            "{} belongs to {} of cluster {}",
+            new.path.display(),
+            found.node,
+            found.cluster.short()
+        );
+        Err(Failure::new(ErrorCode::Conflict, what)
+            .because("nothing was changed")
+            .hint("if that node has removed the disk, delete the directory; if the node is lost, see `vsd recover --help`"))
     }
 
     async fn carry_out(

@@ -5,9 +5,12 @@ use std::path::{Path, PathBuf, absolute};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::DirId,
-    text::shell_quote_path,
+    text::{shell_quote, shell_quote_path},
 };
-use vs_wire::v1::{self, DiskState, change_disks_request::Change};
+use vs_wire::v1::{
+    self, DiskState,
+    change_disks_request::{Change, Replacement},
+};
 use vsd_base::config::{Config, DiskRecord};
 use vsd_cluster::disk_changes::{
     manager::strike_out,
@@ -67,6 +70,7 @@ impl<'a> Proposal<'a> {
             Some(Change::Replace(replacement)) => {
                 proposal.remove(&replacement.disk, request.lost)?;
                 proposal.add(&replacement.folder)?;
+                proposal.check_both_halves(replacement)?;
             }
         }
         Ok(proposal)
@@ -74,6 +78,23 @@ impl<'a> Proposal<'a> {
 
     pub(super) fn is_unchanged(&self) -> bool {
         self.after == self.before && self.added.is_none()
+    }
+
+    /// Fails if a replacement would only remove a disk, or only add one.
+    fn check_both_halves(&self, asked: &Replacement) -> Result<(), Failure> {
+        let Replacement { disk, folder } = asked;
+        match (self.old, &self.added) {
+            (Some((old, _)), None) if !self.is_unchanged() => Err(Failure::new(
+                ErrorCode::Conflict,
+                format!("{folder} is one of this node's disks already"),
+            )
+            .hint(format!("name a new disk, or run `vsctl disk rm {}`", name_of(old)))),
+            (None, Some(_)) => {
+                Err(Failure::new(ErrorCode::Conflict, format!("{disk} was removed already"))
+                    .hint(format!("vsctl disk add {}", shell_quote(folder))))
+            }
+            _ => Ok(()),
+        }
     }
 
     fn add(&mut self, folder: &str) -> Result<(), Failure> {

@@ -6,7 +6,7 @@ use std::{
 };
 
 use tokio::time::sleep;
-use vs_core::error::Failure;
+use vs_core::{error::Failure, text::shell_quote};
 use vs_wire::v1::{
     self, DiskState,
     disk_work::{OldDir, State},
@@ -140,12 +140,12 @@ impl Progress {
     fn bytes_left(&self) -> u64 {
         let second_bytes = self.report.mirror_bytes;
         let chunk_bytes: u64 = self.report.dirs.iter().map(|dir| dir.chunk_bytes).sum();
+        let staying = self.report.dirs.iter().filter(|dir| dir.keeps_copies());
+        let held_bytes: u64 = staying.map(|dir| dir.chunk_bytes).sum();
 
-        let to_drain: u64 = self.draining().map(|dir| dir.chunk_bytes).sum();
-        let to_mirror =
-            if self.is_degraded() { chunk_bytes.saturating_sub(2 * second_bytes) } else { 0 };
-        let to_delete = if self.has_surplus() { second_bytes } else { 0 };
-        to_drain.max(to_mirror).max(to_delete)
+        let copies = if self.report.copies == Some(2) { 2 } else { 1 };
+        let to_copy = ((chunk_bytes - second_bytes) * copies).saturating_sub(held_bytes);
+        if self.has_surplus() { to_copy.max(second_bytes) } else { to_copy }
     }
 
     fn obstacle(&self) -> Option<Obstacle> {
@@ -179,6 +179,13 @@ impl Progress {
             (_, DrainProgress::Stranded) => {
                 (format!("{name} holds damaged chunks that have no other copy"), give_up)
             }
+            (_, DrainProgress::Copying) if let Some(failed) = self.failed_disk() => (
+                format!("{name} cannot be emptied, because {failed} has failed"),
+                format!(
+                    "run `vsctl disk replace {failed} DIR`, or keep {name} with `vsctl disk add {}`",
+                    shell_quote(&dir.path)
+                ),
+            ),
             (_, DrainProgress::Copying) => (
                 format!("the other disks do not take the rest of {name}"),
                 "check them with `vsctl disk ls`, or add one with `vsctl disk add DIR`".to_owned(),
@@ -198,17 +205,28 @@ impl Progress {
         Some(Obstacle { why, remedy })
     }
 
+    fn failed_disk(&self) -> Option<String> {
+        let has_failed =
+            |dir: &&v1::DirReport| !dir.is_readable() || dir.state() == DiskState::ReadOnly;
+        self.report
+            .dirs
+            .iter()
+            .filter(has_failed)
+            .find(|dir| !self.drain_dirs.contains(&PathBuf::from(&dir.path)))
+            .map(name_of)
+    }
+
     fn mirror_obstacle(&self) -> Option<Obstacle> {
         if self.report.is_mirrored() {
             return self.journal.as_ref().and_then(journal_obstacle);
         }
-        Some(match self.report.dirs.iter().find(|dir| !dir.is_readable()).map(name_of) {
+        Some(match self.failed_disk() {
             Some(name) => Obstacle {
                 why: format!("the mirror is incomplete, and waits for {name}"),
                 remedy: format!("mount it, or run `vsctl disk replace {name} DIR`"),
             },
             None => Obstacle {
-                why: "the mirror is incomplete, since no second disk has room".to_owned(),
+                why: "the mirror is incomplete, for want of a second disk with room".to_owned(),
                 remedy: "vsctl disk add DIR".to_owned(),
             },
         })

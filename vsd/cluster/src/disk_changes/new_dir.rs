@@ -172,7 +172,7 @@ fn unit_line(folder: &Path) -> String {
 fn volume_hint(folder: &Path) -> String {
     let volume = shell_quote_path(Path::new(&format!("{0}:{0}", folder.display())));
     format!(
-        "mount the disk, and give vsd's container that folder as a writable volume: -v {volume}"
+        "check the path, and mount the disk writable; vsd's container also needs it as a volume: -v {volume}"
     )
 }
 

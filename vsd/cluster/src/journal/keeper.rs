@@ -333,7 +333,9 @@ impl KeeperTask {
             if written.contains(&index) {
                 report.dirs.push(path.to_string());
                 holder.add_findings_to(&mut report);
-            } else if written.len() < COPIES {
+            } else if written.len() < COPIES
+                && !(holder.place.is_draining && holder.failure.is_none() && holder.takes_writes())
+            {
                 let why = holder.failure.as_ref().map(|(error, _)| error.to_string());
                 report.faults.push(format!("{path}: {}", why.as_deref().unwrap_or("not writable")));
             }

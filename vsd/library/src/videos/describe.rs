@@ -260,10 +260,11 @@ impl Library {
         let tags = record.tags.iter();
         let video = v1::Video {
             is_unchanged: false,
-            disk_copies: if asset.tier().is_none() && !asset.damaged {
-                context.disk_copies
-            } else {
-                None
+            disk_copies: match context.disk_copies {
+                Some(copies) if asset.tier().is_none() => {
+                    Some(if asset.damaged { 0 } else { copies })
+                }
+                _ => None,
             },
             sha256: asset.sha256.map(|hash| hash.0.to_vec()).unwrap_or_default(),
             is_backed_up: !backups.is_empty(),
