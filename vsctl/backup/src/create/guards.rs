@@ -140,6 +140,7 @@ async fn check_same_library(
 ) -> Result<(), Failure> {
     // A restored video may have been trashed since, and another restore would leave it there.
     let trashed = all_videos(&Filter::parse("status=trashed")?, context).await?;
+    let settled_packs = settled_packs(backup, listed, context).await?;
     let mut listed = listed.clone();
     listed.extend(trashed.iter().flat_map(|video| video.id.parse::<VideoId>()));
 
@@ -151,7 +152,8 @@ async fn check_same_library(
     let is_expected = |id: &VideoId| {
         !is_related || backup.records.get(id).is_some_and(|record| !record.is_removed)
     };
-    let missing = backup.ids().filter(|id| !listed.contains(id) && is_expected(id)).count();
+    let is_absent = |id: &VideoId| !listed.contains(id) && !settled_packs.contains(id);
+    let missing = backup.ids().filter(|id| is_absent(id) && is_expected(id)).count();
     if missing == 0 {
         return Ok(());
     }
@@ -164,6 +166,31 @@ async fn check_same_library(
             counted(missing, "video")
         ))
         .hint(format!("use another folder, or run `vsctl backup restore {folder}` first")))
+}
+
+/// Lists the packs of a backup that the library has, or does not need because it lists none of their videos.
+async fn settled_packs(
+    backup: &Backup,
+    listed: &BTreeSet<VideoId>,
+    context: &Context,
+) -> Result<BTreeSet<VideoId>, Failure> {
+    let mut settled = BTreeSet::new();
+    for record in backup.records.values() {
+        let Some(pack) = record.pack() else { continue };
+        if record.follows_videos() && pack.videos.iter().all(|video| !listed.contains(video)) {
+            settled.insert(record.id);
+            continue;
+        }
+
+        // The packs are in no list of videos.
+        let request = v1::GetVideoRequest { video: record.id.to_string(), ..Default::default() };
+        match context.query(request, rpc!(meta.get_video)).await {
+            Ok(_) => settled.extend([record.id]),
+            Err(failure) if failure.code == ErrorCode::NotFound => {}
+            Err(failure) => return Err(failure),
+        }
+    }
+    Ok(settled)
 }
 
 /// Lists the videos of a backup that the library has had and purged. No restore would bring them back.
