@@ -181,7 +181,11 @@ async fn run_node(
     };
 
     let reserve = Arc::new(MetaReserve::open(&data.meta()));
-    let meta = open_meta(config, meta_options(config, &data, seeds, timing, &disks)?).await?;
+    let options = meta_options(config, &data, seeds, timing, &disks)?;
+
+    // The survey holds the directories open, which would keep a removed disk from being unmounted.
+    drop(disks);
+    let meta = open_meta(config, options).await?;
     data.set_incarnation(meta.incarnation())?;
 
     // The ports are served before the node is ready, since it needs other nodes to get ready.
