@@ -12,7 +12,7 @@ use nix::{
 };
 use vs_core::{
     error::{ErrorCode, Failure},
-    text::shell_quote_path,
+    text::{shell_quote, shell_quote_path},
 };
 use vsd_base::files::{create_dir_synced, data_dir_error, remove_file_if_exists, write_atomically};
 use vsd_store::storage::identity::{IDENTITY, IS_NEW, IS_RETIRED};
@@ -166,11 +166,11 @@ impl Sandbox {
 }
 
 fn unit_line(folder: &Path) -> String {
-    format!("ReadWritePaths={}", shell_quote_path(Path::new(&format!("-{}", folder.display()))))
+    format!("ReadWritePaths={}", shell_quote(&format!("-{}", folder.display())))
 }
 
 fn volume_hint(folder: &Path) -> String {
-    let volume = shell_quote_path(Path::new(&format!("{0}:{0}", folder.display())));
+    let volume = shell_quote(&format!("{0}:{0}", folder.display()));
     format!(
         "check the path, and mount the disk writable; vsd's container also needs it as a volume: -v {volume}"
     )

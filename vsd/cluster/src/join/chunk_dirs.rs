@@ -90,10 +90,21 @@ impl<'a> DirOpener<'a> {
                     in_use.push((claimed.identity.key, claimed.path.clone()));
                     all.push(claimed);
                 }
-                Err(why) => self.refuse(path, owner.known, why.to_string()),
+                Err(why) => self.refuse(path, owner.known, self.explain(&why, path)),
             }
         }
         all
+    }
+
+    /// Adds the remedy for a missing directory, which depends on where the disks are set.
+    fn explain(&self, error: &ClaimError, path: &Path) -> String {
+        let ClaimError::Missing { dir, .. } = error else { return error.to_string() };
+        let replace = if self.config.disks.dirs_place.is_some() {
+            format!("create it, and run `touch {}`", shell_quote_path(&path.join(IS_NEW)))
+        } else {
+            format!("run `vsctl disk replace {dir} DIR`")
+        };
+        format!("{error}; mount its disk or, for a new disk, {replace}")
     }
 
     fn check_key(

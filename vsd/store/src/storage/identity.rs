@@ -84,8 +84,7 @@ pub struct FsckMarker {
 /// Why a directory is not used.
 #[derive(Debug, thiserror::Error)]
 pub enum ClaimError {
-    #[error("it held {dir} but is now {}; mount its disk or, for a new disk, run `vsctl disk replace {dir} DIR`",
-        if *.there { "empty" } else { "missing" })]
+    #[error("it held {dir} but is now {}", if *.there { "empty" } else { "missing" })]
     Missing { dir: DirId, there: bool },
     #[error("it holds a disk that was removed; to use that again, run `vsctl disk add {}`", shell_quote_path(.0))]
     Removed(PathBuf),

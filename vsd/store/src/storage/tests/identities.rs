@@ -49,7 +49,7 @@ fn an_empty_known_directory_is_a_missing_disk_unless_dir_new_exists() {
     let dir = scratch();
     let known = [record(2, Uuid::from_u128(2), dir.path())];
     let missing = hold(dir.path(), &known).expect_err("its disk is not mounted").to_string();
-    assert!(missing.contains("d2") && missing.contains("touch"), "{missing}");
+    assert!(missing.contains("held d2"), "{missing}");
     assert_eq!(
         fs::read_dir(dir.path()).expect("a folder").count(),
         0,
