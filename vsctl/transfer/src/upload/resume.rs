@@ -194,7 +194,7 @@ pub fn new_upload() -> UploadId {
 /// Any other form would make an upload start over that was interrupted before an upgrade. That is why it stays `Debug` text,
 /// and why the empty fields that earlier builds did not have are cut out.
 pub(crate) fn stable_text(request: &v1::BeginRequest) -> String {
-    const LATER_FIELDS: [&str; 13] = [
+    const LATER_FIELDS: [&str; 14] = [
         r#", tus_metadata: """#,
         r#", private: false, owner: "", video: """#,
         r#", repairs: "", viewers: []"#,
@@ -208,6 +208,7 @@ pub(crate) fn stable_text(request: &v1::BeginRequest) -> String {
         r#", same_as: """#,
         ", absent: []",
         r#", cut_from: """#,
+        ", kept: None",
     ];
     LATER_FIELDS.iter().fold(format!("{request:?}"), |text, field| text.replace(field, ""))
 }
