@@ -195,7 +195,10 @@ impl Batch {
         if is_written_at_the_end(app) {
             output::list(&app.style, &UPLOAD_OUTCOMES, &result.rows, None)?;
         }
-        kept::print_problems(&result.kept, app);
+        // The error of the only video says all.
+        if total != 1 || result.failed == 0 {
+            kept::print_problems(&result.kept, app);
+        }
         if total != 1 || !self.skipped.is_empty() || Self::other_files_text(&result).is_some() {
             app.ui.message(&self.summary(&result, total));
         }
