@@ -35,8 +35,6 @@ enum End {
     Refused(i32),
 }
 
-/// The exit code of a change of disks that names no node of the cluster.
-const AMBIGUOUS: i32 = 2;
 const UPLOAD: &str = "vsctl upload bunny.mp4";
 /// After a command with one of these words, the examples' video is uploaded again.
 const MAY_CHANGE_VIDEO: [&str; 9] =
@@ -71,12 +69,11 @@ const CASES: &[(&str, &str, End)] = &[
         End::Succeeds,
     ),
     ("vsd init --disk", "", End::Refused(5)),
-    ("vsctl disk add /mnt/b --node", "", End::Refused(5)),
-    ("vsctl disk add", "", End::Refused(AMBIGUOUS)),
-    ("vsctl disk mirror", "", End::Refused(AMBIGUOUS)),
-    ("vsctl disk replace", "", End::Refused(AMBIGUOUS)),
-    ("vsctl disk drain", "", End::Refused(AMBIGUOUS)),
-    ("vsctl disk rm", "", End::Refused(AMBIGUOUS)),
+    ("vsctl disk add /mnt", "", End::Refused(5)),
+    ("vsctl disk mirror on", "", End::Refused(6)),
+    ("vsctl disk replace d2", "", End::Refused(5)),
+    ("vsctl disk drain", "", End::Refused(5)),
+    ("vsctl disk rm d2", "", End::Refused(5)),
     ("vsd extract", "mkdir stopped && cp -r $DATA_DIR/chunks stopped", End::Succeeds),
     ("vsd fsck", STOPPED, End::Succeeds),
     ("vsd inspect superblock", "tar xzf $FIXTURE && cp n1/chunks/00000001.vsb file", End::Succeeds),

@@ -81,7 +81,8 @@ impl Video {
     /// Requires that the stored tracks play.
     #[track_caller]
     pub fn assert_plays(&self, tools: &Tools, flags: &[&str]) {
-        let report = self.path.with_extension("report");
+        // A file that is named after the video would be kept with its next upload.
+        let report = self.path.with_file_name(format!("report-of-{}", self.id));
         let path = report.to_str().expect("the path is UTF-8");
         let play = || {
             tools.vsplay(

@@ -90,7 +90,8 @@ fn a_dash_reads_ids_from_a_pipe() {
     };
 
     piped(&["redundancy", "show", "-"], "").exits(5).says(&["no ids"]);
-    piped(&["show", "-"], &ids.join("\n")).exits(2).says(&["takes one video"]);
+    piped(&["show", "-"], &ids.join("\n")).ok().says(&[&ids[0], &ids[1]]);
+    piped(&["where", "-"], &ids.join("\n")).exits(2).says(&["takes one video"]);
 
     piped(&["rm", "-"], &format!("{}\n{}\n", ids[0], ids[1])).ok();
     assert_eq!(tools.ls(&[]).len(), 1);

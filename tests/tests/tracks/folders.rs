@@ -76,7 +76,8 @@ fn previews_are_skipped_and_each_linked_folder_is_read_once() {
         symlink(target, library.path(&format!("in/{link}"))).expect("the link is made");
     }
 
-    let output = vsctl(library.tools(), "upload -r in").ok();
+    // The previews belong to no video, so they may be the only recordings.
+    let output = vsctl(library.tools(), "upload -r in").exits(9);
     output.says(&[
         "skipped in/a/Linked.mp4:",
         "skipped in/b:",
