@@ -77,7 +77,7 @@ pub(crate) struct UploadArgs {
     #[arg(add = ArgValueCompleter::new(completion::folders))]
     folder: Option<String>,
     /// Write the ids of the videos to this file
-    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, hide_short_help = true)]
     id_file: Option<PathBuf>,
     /// auto, or sizes like 720p,360p
     #[arg(long, value_name = "LIST", default_value = "none")]
