@@ -13,6 +13,7 @@ import { promisify } from 'node:util';
 export const IS_FULL = process.env.VS_BROWSERS === 'all';
 export const FULL_ONLY = { skip: !IS_FULL && 'only in `make browsers`' };
 export const WAIT_TIMEOUT_MS = 60_000;
+const START_ATTEMPTS = 3;
 export const LONG_MS = 900_000;
 export const inRepo = (...path) => resolve(fileURLToPath(new URL('../..', import.meta.url)), ...path);
 export const folder = mkdtempSync(join(tmpdir(), 'vs-browser-'));
@@ -74,14 +75,23 @@ export function useStandardTiming() {
 export class Node {
   // Joins `first`, or begins a library.
   static async create(first, ...settings) {
-    const addr = await freeAddr();
-    const node = Object.assign(new Node(), { addr, url: `http://${addr}` });
+    const node = new Node();
     const dir = join(folder, `n${nodes.push(node)}`);
     node.args = ['--data-dir', dir, '--set', `node.marker_dir=${dir}-marker`];
     node.args.push(...settings.flatMap((setting) => ['--set', setting]));
     node.dir = dir;
-    await node.start(first ? ['--join', first.addr] : ['--bootstrap']);
-    return node;
+
+    // Another process may take a free port before the node does.
+    for (let attempt = 1; ; attempt++) {
+      const addr = await freeAddr();
+      Object.assign(node, { addr, url: `http://${addr}` });
+      try {
+        await node.start(first ? ['--join', first.addr] : ['--bootstrap']);
+        return node;
+      } catch (error) {
+        if (attempt === START_ATTEMPTS || !String(error).includes(`cannot listen on ${addr}`)) throw error;
+      }
+    }
   }
 
   // A library with accounts, whose `url` is its port without TLS, as in a household.
