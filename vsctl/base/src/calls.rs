@@ -173,3 +173,16 @@ pub async fn find_cluster(context: &Context) -> Result<String, Failure> {
     Ok(non_empty(&status.cluster_id)
         .unwrap_or_else(|| context.connection.endpoints.value.join(",")))
 }
+
+/// Returns a video or a pack, if the library has it. With `measure`, the nodes are asked for its chunks.
+pub async fn find_video(
+    id: &str,
+    measure: bool,
+    context: &Context,
+) -> Result<Option<v1::VideoDetail>, Failure> {
+    let request = v1::GetVideoRequest { video: id.to_owned(), measure, ..Default::default() };
+    match context.query(request, rpc!(meta.get_video)).await {
+        Err(failure) if failure.code == ErrorCode::NotFound => Ok(None),
+        found => found.map(Some),
+    }
+}

@@ -14,7 +14,10 @@ use vs_core::{
 };
 use vs_json::filter::Filter;
 use vs_wire::v1;
-use vsctl_base::{calls::all_videos, context::Context};
+use vsctl_base::{
+    calls::{all_videos, find_video},
+    context::Context,
+};
 
 use crate::{
     format::{
@@ -177,17 +180,12 @@ async fn settled_packs(
     let mut settled = BTreeSet::new();
     for record in backup.records.values() {
         let Some(pack) = record.pack() else { continue };
-        if record.follows_videos() && pack.videos.iter().all(|video| !listed.contains(video)) {
-            settled.insert(record.id);
-            continue;
-        }
+        let is_unneeded =
+            record.follows_videos() && pack.videos.iter().all(|video| !listed.contains(video));
 
         // The packs are in no list of videos.
-        let request = v1::GetVideoRequest { video: record.id.to_string(), ..Default::default() };
-        match context.query(request, rpc!(meta.get_video)).await {
-            Ok(_) => settled.extend([record.id]),
-            Err(failure) if failure.code == ErrorCode::NotFound => {}
-            Err(failure) => return Err(failure),
+        if is_unneeded || find_video(&record.id.to_string(), false, context).await?.is_some() {
+            settled.insert(record.id);
         }
     }
     Ok(settled)

@@ -10,7 +10,7 @@ use vs_core::{
     text::sanitize,
 };
 use vs_wire::v1;
-use vsctl_base::context::Context;
+use vsctl_base::{calls::find_video, context::Context};
 
 use super::{
     action::{Comeback, PresentVideos, RestoreAction, replaced_ms_of},
@@ -278,11 +278,7 @@ impl<'a> Restorer<'a> {
     }
 
     async fn find_by_id(&self, id: VideoId) -> Result<Option<v1::VideoDetail>, Failure> {
-        let request = v1::GetVideoRequest { video: id.to_string(), ..Default::default() };
-        match self.context.query(request, rpc!(meta.get_video)).await {
-            Err(failure) if failure.code == ErrorCode::NotFound => Ok(None),
-            found => found.map(Some),
-        }
+        find_video(&id.to_string(), false, self.context).await
     }
 
     pub(crate) async fn find_video(&self, record: &Record) -> Result<Option<v1::Video>, Failure> {

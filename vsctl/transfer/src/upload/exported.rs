@@ -16,7 +16,10 @@ use vs_core::{
 use vs_export::video::ExportedVideo;
 use vs_library::{folder::FOLDER_TAG, naming::VideoFacts};
 use vs_wire::v1;
-use vsctl_base::{calls::identity, context::Context};
+use vsctl_base::{
+    calls::{find_video, identity},
+    context::Context,
+};
 
 use super::{
     fill_in::mark_as_watched,
@@ -375,18 +378,5 @@ impl ExportedUpload {
             context.mutate(request, rpc!(access.set_viewers)).await?;
         }
         Ok(missing)
-    }
-}
-
-/// With `measure`, the nodes are asked for its chunks.
-pub(super) async fn find_video(
-    id: &str,
-    measure: bool,
-    context: &Context,
-) -> Result<Option<v1::VideoDetail>, Failure> {
-    let request = v1::GetVideoRequest { video: id.to_owned(), measure, ..Default::default() };
-    match context.query(request, rpc!(meta.get_video)).await {
-        Err(failure) if failure.code == ErrorCode::NotFound => Ok(None),
-        found => found.map(Some),
     }
 }

@@ -8,11 +8,10 @@ use std::{
 use vs_core::{error::Failure, id::VideoId};
 use vs_export::video::ExportedVideo;
 use vs_library::kept::Content;
-use vsctl_base::{context::Context, ui::ProgressReporter};
+use vsctl_base::{calls::find_video, context::Context, ui::ProgressReporter};
 
 use super::{
     batch_slot::BatchSlot,
-    exported::find_video,
     keep::{KeepReport, Recipient},
     one_file::upload_file,
     resume::delete_finished,
