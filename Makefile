@@ -239,7 +239,7 @@ fuzz: need
 
 # Benchmarks run the programs that people use. Both commands name the same packages, or cargo would compile the
 # libraries twice, with different features.
-BENCHES = $(or $(BENCH),store cluster redundancy gateway player live encoding growth)
+BENCHES = $(or $(BENCH),store cluster files redundancy gateway player live encoding growth)
 # `headline` runs parts of these.
 BUILT_BENCHES = $(BENCHES) $(if $(filter headline,$(BENCHES)),store cluster redundancy gateway growth)
 bench: export VS_BENCH_AGAINST = $(abspath $(AGAINST))
@@ -248,7 +248,7 @@ ifdef NO_SHA
 bench: export RUSTFLAGS += --cfg sha2_backend="soft"
 bench: export CARGO_TARGET_DIR := $(abspath $(or $(CARGO_TARGET_DIR),target))/no-sha
 endif
-bench: need $(if $(filter live encoding,$(BENCHES)),need-tests)
+bench: need $(if $(filter files live encoding,$(BENCHES)),need-tests)
 	@$(RELEASE_CARGO) build --release $(PROGRAMS) --package vs-bench --bins $(addprefix --bench ,$(BUILT_BENCHES))
 	@for bench in $(BENCHES); do \
 	  $(RELEASE_CARGO) bench $(PROGRAMS) --package vs-bench --bench $$bench -- $(if $(QUICK),--quick) $(PARTS) \

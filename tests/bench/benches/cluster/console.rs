@@ -10,12 +10,13 @@ use crate::{
     BenchContext,
     common::{
         BenchResult,
+        lone_node::WITHOUT_WORKER,
         server::{Server, cpu_time_ms},
         table::{Row, Samples, Target},
         terminal::Terminal,
         tools::Tools,
     },
-    library::{WITHOUT_WORKER, await_index, fill},
+    library::{await_index, fill},
     many_nodes,
     videos::Content,
 };

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// Targets after kill -9: median and p99.
-const MEDIAN_MS_MAX: f64 = 1_000.0;
+const MEDIAN_MS_MAX: f64 = 350.0;
 const P99_MS_MAX: f64 = 3_000.0;
 /// Warm-up writes that establish the connection.
 const WRITES_BEFORE: usize = 3;

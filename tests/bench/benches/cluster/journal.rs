@@ -8,12 +8,12 @@ use crate::{
     BenchContext,
     common::{
         BenchResult,
+        lone_node::{LoneNode, WITHOUT_WORKER},
         server::{Server, metric},
         table::{Row, Samples, Target, run_alternating},
         tools::{Tools, make_video, output_of, wait_until},
     },
     library,
-    lone_node::LoneNode,
     videos::{Content, ORIGINAL_CHUNKS, chunk_bytes_max},
 };
 
@@ -57,7 +57,7 @@ fn uploads(lab: &mut BenchContext<'_>) -> BenchResult<()> {
 
 /// Runs the node until its journal has caught up. Unlike an upload, the fill does not wait for it.
 fn complete_journal(dir: &Path) -> BenchResult<()> {
-    let mut server = Server::vsd(dir, &["--set", library::WITHOUT_WORKER])?;
+    let mut server = Server::vsd(dir, &["--set", WITHOUT_WORKER])?;
     server.start()?;
     server.await_ready()?;
     wait_until("the journal", || Ok(metric(server.addr, "vsd_journal_copies")? > 0.0))?;

@@ -22,6 +22,7 @@ use crate::{
     BenchContext, browsing,
     common::{
         BenchResult,
+        lone_node::WITHOUT_WORKER,
         server::{Server, resident_mb},
         table::{Row, Samples, Target, print_line},
         tools::{Tools, wait_until},
@@ -33,8 +34,6 @@ use crate::{
 
 /// Snapshot interval during the fill. A snapshot every 3,000 videos would dominate the time.
 const FILL_SNAPSHOT_ENTRIES: &str = "metadata.snapshot_entries=200000";
-/// The videos have no chunks, so a worker would only fail to probe them and to make thumbnails.
-pub(crate) const WITHOUT_WORKER: &str = "node.roles=metadata,storage,uploader,gateway";
 /// Poll interval during startup.
 const POLL_INTERVAL: Duration = Duration::from_millis(2);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(120);
@@ -59,6 +58,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>, videos: u64) -> BenchResult<()
     let dir = lab.root.join(format!("library-{videos}"));
     let ids = fill(lab, &dir, videos, Content::Absent)?;
     let video = *ids.first().ok_or("no videos")?;
+    // The videos have no chunks, so a worker would only fail to probe them and to make thumbnails.
     let server = Server::vsd(&dir, &["--set", WITHOUT_WORKER])?;
     let mut large = LargeLibrary { runtime: lab.runtime, server, video };
     large.start_ms()?;

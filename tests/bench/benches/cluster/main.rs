@@ -4,7 +4,7 @@
 //! alternate under the same load: each client has its own connection and one call in flight. The
 //! result is the median ratio over the rounds. `--quick` is a smoke test of a minute or two.
 //! `--json FILE` saves the results. Name parts (`calls`, `parts`, `death`, `library`, `journal`,
-//! `mirror`, `card`, `backups`, `people`, `timeline`, `apps`, `console`, `events`, `search`) to run only those. The last two
+//! `mirror`, `people`, `timeline`, `apps`, `console`, `events`, `search`) to run only those. The last two
 //! install RabbitMQ and OpenSearch.
 //!
 //! # Compared operations
@@ -31,10 +31,8 @@
 mod common;
 
 mod apps;
-mod backups;
 mod browsing;
 mod calls;
-mod card;
 mod console;
 mod dialogue;
 mod etcd;
@@ -43,7 +41,6 @@ mod failover;
 mod journal;
 mod library;
 mod load;
-mod lone_node;
 mod many_nodes;
 mod mirror;
 mod parts;
@@ -102,9 +99,9 @@ struct BenchContext<'a> {
     effort: Effort,
 }
 
-const PARTS: [&str; 14] = [
-    "calls", "parts", "death", "library", "journal", "mirror", "card", "backups", "people",
-    "timeline", "apps", "console", "events", "search",
+const PARTS: [&str; 12] = [
+    "calls", "parts", "death", "library", "journal", "mirror", "people", "timeline", "apps",
+    "console", "events", "search",
 ];
 
 fn main() -> ExitCode {
@@ -144,12 +141,6 @@ fn measure(options: &Options) -> BenchResult<()> {
     }
     if options.wants("mirror") {
         mirror::measure(&mut lab)?;
-    }
-    if options.wants("card") {
-        card::measure(&mut lab)?;
-    }
-    if options.wants("backups") {
-        backups::measure(&mut lab)?;
     }
     if options.wants("people") {
         people::measure(&mut lab)?;

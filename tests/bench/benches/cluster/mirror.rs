@@ -15,11 +15,11 @@ use crate::{
     BenchContext,
     common::{
         BenchResult,
+        lone_node::LoneNode,
         server::metric,
         table::{Row, Samples, Target, run_alternating},
         tools::{make_video, wait_until},
     },
-    lone_node::LoneNode,
 };
 
 const UPLOAD_RATIO_MIN: f64 = 0.8;

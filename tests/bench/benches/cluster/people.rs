@@ -8,11 +8,12 @@ use crate::{
     common::{
         BenchResult,
         http::Connection,
+        lone_node::WITHOUT_WORKER,
         server::{Server, free_addr},
         table::{Row, Samples, Target, print_line},
         tools::{Tools, output_of},
     },
-    library::{WITHOUT_WORKER, await_index, fill},
+    library::{await_index, fill},
     videos::Content,
 };
 

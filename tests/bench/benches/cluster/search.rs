@@ -11,13 +11,14 @@ use crate::{
     common::{
         BenchResult,
         http::Connection,
+        lone_node::WITHOUT_WORKER,
         outside::OutsideServer,
         server::{Server, peak_mb},
         table::{Row, Samples, Target, print_line},
         tools::{Tools, wait_until},
     },
     dialogue::{self, COMMON_WORD, CUES_PER_VIDEO, cues, word},
-    library::{WITHOUT_WORKER, await_index, fill},
+    library::{await_index, fill},
     videos::{Content, Upload, VideoLibrary},
     vsd::cluster_id,
 };

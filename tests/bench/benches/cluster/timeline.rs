@@ -7,10 +7,11 @@ use crate::{
     common::{
         BenchResult,
         http::Connection,
+        lone_node::WITHOUT_WORKER,
         server::Server,
         table::{Row, Samples, Target},
     },
-    library::{WITHOUT_WORKER, await_index, fill},
+    library::{await_index, fill},
     videos::Content,
 };
 

@@ -3,6 +3,7 @@
 
 pub(crate) mod disk;
 pub(crate) mod http;
+pub(crate) mod lone_node;
 pub(crate) mod nginx;
 pub(crate) mod outside;
 pub(crate) mod package;

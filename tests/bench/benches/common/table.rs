@@ -89,6 +89,11 @@ impl Samples {
         Self(vec![self.0.iter().sum::<f64>() / self.0.len() as f64])
     }
 
+    /// Turns samples in seconds into rates, if each has handled this amount.
+    pub(crate) fn rates_of(&self, amount: f64) -> Self {
+        self.0.iter().map(|seconds| amount / seconds).collect()
+    }
+
     /// The ratio for each round.
     fn ratios_to(&self, others: &Self) -> Self {
         Self(self.0.iter().zip(&others.0).map(|(own, other)| own / other).collect())

@@ -3,7 +3,7 @@
 use std::{
     fs::File,
     io::{Read, Write},
-    process::{Child, Command},
+    process::{Child, Command, Stdio},
     sync::mpsc,
     thread,
     time::{Duration, Instant},
@@ -40,14 +40,7 @@ impl Terminal {
         bytes_per_s: f64,
         update_end: &'static str,
     ) -> BenchResult<Self> {
-        let pty = openpty(
-            Some(&Winsize { ws_row: 50, ws_col: 200, ws_xpixel: 1600, ws_ypixel: 800 }),
-            None,
-        )?;
-        command.env("TERM", "xterm-256color").env("COLORTERM", "truecolor").env_remove("NO_COLOR");
-        let child = command.stdin(pty.slave.try_clone()?).stdout(pty.slave).spawn()?;
-
-        let keys = File::from(pty.master);
+        let (child, keys) = spawn_in_terminal(command)?;
         let mut output = keys.try_clone()?;
         let mut answers = keys.try_clone()?;
         let (buffer, line) = mpsc::channel::<Vec<u8>>();
@@ -103,6 +96,40 @@ impl Terminal {
         }
         Err("the program has ended, or does not answer".into())
     }
+}
+
+/// Starts a program, and returns it with the other end of its terminal.
+fn spawn_in_terminal(command: &mut Command) -> BenchResult<(Child, File)> {
+    let size = Winsize { ws_row: 50, ws_col: 200, ws_xpixel: 1600, ws_ypixel: 800 };
+    let pty = openpty(Some(&size), None)?;
+    command.env("TERM", "xterm-256color").env("COLORTERM", "truecolor").env_remove("NO_COLOR");
+
+    let child = command.stdin(pty.slave.try_clone()?).stdout(pty.slave).spawn()?;
+    command.stdin(Stdio::null()).stdout(Stdio::null());
+    Ok((child, File::from(pty.master)))
+}
+
+/// Seconds from the start of a player until it has coloured more cells than anything but a picture has.
+pub(crate) fn seconds_to_first_picture(command: &mut Command) -> BenchResult<f64> {
+    const CELLS_MIN: usize = 1_000;
+
+    let began = Instant::now();
+    let (mut child, mut terminal) = spawn_in_terminal(command)?;
+    let mut block = vec![0; 1 << 16];
+    let mut cells = 0;
+    while cells < CELLS_MIN {
+        let count = terminal.read(&mut block)?;
+        let text = String::from_utf8_lossy(&block[..count]);
+        cells += text.matches("48;2;").count();
+        if text.contains(STATUS_REQUEST) {
+            terminal.write_all(b"\x1b[0n")?;
+        }
+    }
+
+    let took = began.elapsed();
+    child.kill()?;
+    child.wait()?;
+    Ok(took.as_secs_f64())
 }
 
 impl Drop for Terminal {

@@ -13,8 +13,8 @@ use std::{
 use crate::common::{
     BenchResult, Options, package,
     server::{Server, cpu_time_ms},
-    table::{Row, Samples, Table, Target},
-    terminal::Terminal,
+    table::{Row, Samples, Table, Target, run_alternating},
+    terminal::{Terminal, seconds_to_first_picture},
     tools::{Tools, output_of},
 };
 
@@ -24,7 +24,7 @@ const SLOW_BYTES_PER_S: f64 = 20e3;
 
 fn main() -> ExitCode {
     common::exit(
-        Options::parse(&common::args(), &["picture", "seek", "keys"])
+        Options::parse(&common::args(), &["start", "picture", "seek", "keys"])
             .and_then(|options| measure(&options)),
     )
 }
@@ -40,6 +40,12 @@ fn measure(options: &Options) -> BenchResult<()> {
     let tools = Tools::new(&root.path().join("home"), vsd.addr.to_string())?;
     let video = make_video(root.path(), "854x480 -b:v 1M", 600)?;
     let id = tools.upload(&video, "auto")?;
+
+    if options.wants("start") {
+        measure_start(&mut table, &tools, &id, &video, "480p")?;
+        let large = make_video(root.path(), "1920x1080 -b:v 8M", 60)?;
+        measure_start(&mut table, &tools, &tools.upload(&large, "auto")?, &large, "1080p")?;
+    }
 
     let play = |id: &str, mode: &str, bytes_per_s| {
         let terminal = Terminal::open(
@@ -119,6 +125,36 @@ fn measure(options: &Options) -> BenchResult<()> {
     }
 
     table.close(options.json.as_deref())
+}
+
+/// Compares the starts a second, so that a ratio above 1 means that `vsplay` is faster.
+fn measure_start(
+    table: &mut Table,
+    tools: &Tools,
+    id: &str,
+    video: &Path,
+    name: &str,
+) -> BenchResult<()> {
+    const ROUNDS: usize = 7;
+
+    let mut vsplay = tools.command("vsplay")?;
+    vsplay.args([id, "--no-resume", "--video", "half"]);
+    let mut mpv = Command::new(package::program("mpv", "mpv")?);
+    mpv.args(["--no-config", "--really-quiet", "--vo=tct"]).arg(video);
+
+    let start = |command: &mut Command| {
+        sleep(Duration::from_millis(500));
+        seconds_to_first_picture(command)
+    };
+    let (ours, peer) = run_alternating(ROUNDS, |_| start(&mut vsplay), |_| start(&mut mpv))?;
+    table.row(&Row {
+        what: &format!("first picture, {name}"),
+        unit: "starts/s",
+        ours: &ours.rates_of(1.0),
+        peer: Some(("mpv --vo=tct", &peer.rates_of(1.0))),
+        target: Some(Target::AtLeast(1.2)),
+    });
+    Ok(())
 }
 
 fn has_picture(update: &str) -> bool {

@@ -73,9 +73,9 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
         peer: SeaweedFs::start(&lab.root.join("seaweedfs"))?,
     };
 
-    let ids = comparison.measure_uploads(lab, &matroska, "mkv", by_processor(1.1, 0.8))?;
+    let ids = comparison.measure_uploads(lab, &matroska, "mkv", by_processor(1.5, 0.8))?;
     comparison.measure_downloads(lab, &matroska, &ids)?;
-    comparison.measure_uploads(lab, &mp4, "mp4", by_processor(1.2, 1.0))?;
+    comparison.measure_uploads(lab, &mp4, "mp4", by_processor(2.0, 1.0))?;
     drop(comparison);
 
     let node = BenchCluster::start(lab, "upload-one", 1)?;
@@ -221,7 +221,12 @@ impl Comparison {
         let plain = ("SeaweedFS, curl", &plain);
         for (what, ours, peer, target) in [
             ("vsctl download", &download, plain, 1.0),
-            ("  … if the peer syncs too", &download, ("SeaweedFS, fsync", &synced), 1.0),
+            (
+                "  … if the peer syncs too",
+                &download,
+                ("SeaweedFS, fsync", &synced),
+                by_processor(2.0, 1.0),
+            ),
             ("/videos/ID/stream", &stream, plain, by_processor(1.0, 0.8)),
         ] {
             ours.report(&mut lab.table, what, Some(peer), Some(Target::AtLeast(target)));

@@ -2,10 +2,10 @@
 
 use std::{path::Path, time::Instant};
 
-use crate::{
-    common::{BenchResult, server::Server, tools::Tools},
-    library::WITHOUT_WORKER,
-};
+use super::{BenchResult, server::Server, tools::Tools};
+
+/// The setting of a node that makes no thumbnails or renditions.
+pub(crate) const WITHOUT_WORKER: &str = "node.roles=metadata,storage,uploader,gateway";
 
 pub(crate) struct LoneNode {
     pub(crate) tools: Tools,
@@ -15,7 +15,15 @@ pub(crate) struct LoneNode {
 impl LoneNode {
     /// Starts a node without a worker, whose jobs would run on into the other node's turn.
     pub(crate) fn start(dir: &Path, settings: &[&str]) -> BenchResult<Self> {
-        let mut args = vec!["--bootstrap", "--set", WITHOUT_WORKER];
+        Self::with_settings(dir, &[&[WITHOUT_WORKER], settings].concat())
+    }
+
+    pub(crate) fn with_worker(dir: &Path) -> BenchResult<Self> {
+        Self::with_settings(dir, &[])
+    }
+
+    fn with_settings(dir: &Path, settings: &[&str]) -> BenchResult<Self> {
+        let mut args = vec!["--bootstrap"];
         args.extend(settings.iter().flat_map(|setting| ["--set", setting]));
         let mut server = Server::vsd(dir, &args)?;
         server.start()?;
