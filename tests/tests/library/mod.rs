@@ -7,6 +7,7 @@ mod errors;
 mod everyday_use;
 mod home_videos;
 mod import;
+mod known_files;
 mod machine_faults;
 mod names;
 mod original_cuts;

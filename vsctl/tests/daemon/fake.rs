@@ -652,6 +652,10 @@ impl upload_server::Upload for FakeDaemon {
         Ok(Response::new(Box::pin(futures::stream::iter(states))))
     }
 
+    async fn find_known(&self, _: Request<v1::FindKnownRequest>) -> Answer<v1::FindKnownResponse> {
+        Ok(Response::new(v1::FindKnownResponse::default()))
+    }
+
     async fn verify_stored(&self, _: Request<v1::SessionRef>) -> Answer<v1::StoredVerdict> {
         Err(Status::unimplemented("the fake server stores nothing"))
     }

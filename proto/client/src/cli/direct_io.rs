@@ -14,7 +14,7 @@ use nix::{
 
 /// The offset, the length and the memory of a direct write are multiples of this.
 pub const DIRECT_ALIGNMENT: usize = 4096;
-const XFS_SUPER_MAGIC: FsType = FsType(0x5846_5342);
+pub const XFS_SUPER_MAGIC: FsType = FsType(0x5846_5342);
 
 /// Whether the file system of `path` gains from `O_DIRECT`, and keeps such writes coherent with the
 /// page cache. Others ignore the flag, cache elsewhere, or add a round trip for each write.

@@ -157,6 +157,52 @@ pub struct BeginRequest {
     /// as its duplicate, whoever owns it. It counts only with `ON_DUPLICATE_LEAVE`.
     #[prost(string, tag = "24")]
     pub same_as: ::prost::alloc::string::String,
+    /// Ends as a duplicate without reading the library's copy, or fails with `conflict` if `FindKnown` would not find the file.
+    #[prost(bool, tag = "26")]
+    pub only_if_known: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FindKnownRequest {
+    /// What the uploads of all files would ask for.
+    #[prost(message, optional, tag = "1")]
+    pub options: ::core::option::Option<BeginRequest>,
+    /// At most 1,000.
+    #[prost(bytes = "vec", repeated, tag = "2")]
+    pub sha256: ::prost::alloc::vec::Vec<::prost::alloc::vec::Vec<u8>>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FindKnownResponse {
+    /// Files that are missing, damaged, in the trash or not ready are left out.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<KnownUpload>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct KnownUpload {
+    /// The file's index in the request.
+    #[prost(uint32, tag = "1")]
+    pub index: u32,
+    /// How its upload would end. It has no id.
+    #[prost(message, optional, tag = "2")]
+    pub session: ::core::option::Option<Session>,
+    /// Absent unless the caller may read and change the video.
+    #[prost(message, optional, tag = "3")]
+    pub details: ::core::option::Option<EditableDetails>,
+}
+/// What a repeated upload may fill in.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct EditableDetails {
+    #[prost(string, tag = "1")]
+    pub title: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub has_own_title: bool,
+    #[prost(bool, tag = "3")]
+    pub has_description: bool,
+    #[prost(message, repeated, tag = "4")]
+    pub tags: ::prost::alloc::vec::Vec<Tag>,
+    #[prost(message, optional, tag = "5")]
+    pub facts: ::core::option::Option<VideoFacts>,
+    #[prost(uint64, tag = "6")]
+    pub revision: u64,
 }
 /// What was said of a video. It counts more than what the name of its file suggests.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -930,6 +976,28 @@ pub mod upload_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "Begin"));
             self.inner.unary(req, path, codec).await
         }
+        /// Says which files the library has, so that uploading them would change nothing. It reads none of them.
+        pub async fn find_known(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FindKnownRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FindKnownResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Upload/FindKnown");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "FindKnown"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Appends data in order; the first message gives the offset. Responses acknowledge durable data.
         pub async fn append(
             &mut self,
@@ -1076,6 +1144,14 @@ pub mod upload_server {
             &self,
             request: tonic::Request<super::BeginRequest>,
         ) -> std::result::Result<tonic::Response<super::BeginResponse>, tonic::Status>;
+        /// Says which files the library has, so that uploading them would change nothing. It reads none of them.
+        async fn find_known(
+            &self,
+            request: tonic::Request<super::FindKnownRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FindKnownResponse>,
+            tonic::Status,
+        >;
         /// Server streaming response type for the Append method.
         type AppendStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<super::AppendResponse, tonic::Status>,
@@ -1225,6 +1301,49 @@ pub mod upload_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = BeginSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Upload/FindKnown" => {
+                    #[allow(non_camel_case_types)]
+                    struct FindKnownSvc<T: Upload>(pub Arc<T>);
+                    impl<T: Upload> tonic::server::UnaryService<super::FindKnownRequest>
+                    for FindKnownSvc<T> {
+                        type Response = super::FindKnownResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::FindKnownRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Upload>::find_known(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FindKnownSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -2544,6 +2663,9 @@ pub struct NodeReport {
     /// The names of its checks of `vsctl doctor` that failed when they last ran.
     #[prost(string, repeated, tag = "17")]
     pub failed_checks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether a stored video was played through it within the last 30 seconds.
+    #[prost(bool, tag = "18")]
+    pub has_viewers: bool,
 }
 /// Something that is wrong with one chunk directory.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9361,6 +9483,9 @@ pub struct CareStatus {
     /// Notes for the operator.
     #[prost(string, repeated, tag = "16")]
     pub notes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether a scrub that is started by hand ignores `bytes_per_s_max` while the disk is idle.
+    #[prost(bool, tag = "17")]
+    pub may_use_idle_disk: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CareRun {

@@ -5,7 +5,7 @@ use std::{
     fs::{self, File},
     io::Write,
     iter,
-    path::PathBuf,
+    path::{Path, PathBuf},
     sync::{
         Mutex,
         atomic::{AtomicBool, Ordering},
@@ -32,8 +32,10 @@ use vsctl_transfer::{
         albums::UploadedFolders,
         batch_slot::{BatchSlot, FILES_IN_FLIGHT},
         exported_packs::ExportedPacks,
+        hash_cache::{HashCache, StampedHash},
         keep::{KeepReport, Keeper, Recipient},
-        one_file::upload_file,
+        known::{KnownFile, find_known, mark_as_last},
+        one_file::{skip_known_file, upload_file},
         options::Redundancy,
         resume::{delete_finished, records_of_other_clusters},
         source::FileSource,
@@ -60,8 +62,41 @@ pub(crate) fn validate_input(input: InputResult) -> InputResult {
 
 /// `None` for a stream, a disc folder, and a file that cannot be read.
 fn file_bytes(input: &InputResult) -> Option<u64> {
-    let Ok(Input::File(path, _)) = input else { return None };
-    path.metadata().ok().filter(fs::Metadata::is_file).map(|file| file.len())
+    path_of(input)?.metadata().ok().filter(fs::Metadata::is_file).map(|file| file.len())
+}
+
+/// An input, and the library's answer if it is known.
+type PlannedInput = (InputResult, Option<KnownFile>);
+
+async fn with_known_files(
+    inputs: Vec<InputResult>,
+    hashes: Option<&mut HashCache>,
+    transfer: &TransferOptions,
+    app: &App,
+) -> Vec<PlannedInput> {
+    let mut known = match hashes {
+        Some(hashes) => find_known(inputs.iter().filter_map(path_of), hashes, transfer, app).await,
+        None => HashMap::new(),
+    };
+
+    let with_answer = |input: InputResult| {
+        let answer = path_of(&input).and_then(|path| known.remove(path));
+        (input, answer)
+    };
+    inputs.into_iter().map(with_answer).collect()
+}
+
+fn path_of(input: &InputResult) -> Option<&Path> {
+    if let Ok(Input::File(path, _)) = input { Some(path) } else { None }
+}
+
+/// A failure only makes the next upload read the files again.
+fn remember_hashes(cache: Option<HashCache>, hashes: &[(PathBuf, StampedHash)]) {
+    let Some(mut cache) = cache else { return };
+    hashes.iter().for_each(|(path, hash)| cache.insert(path, *hash));
+    if let Err(error) = cache.save() {
+        tracing::debug!(%error, "cannot remember the hashes of the files");
+    }
 }
 
 /// How one command uploads its files.
@@ -91,6 +126,10 @@ struct BatchResult {
     notes: String,
     /// The resume records of the files that are uploaded.
     records: Vec<PathBuf>,
+    /// The hashes that this command has computed.
+    hashes: Vec<(PathBuf, StampedHash)>,
+    /// Set while the last file that has a video was skipped as known.
+    last_known: Option<v1::Session>,
     /// Whether a file failed for a reason that may be temporary.
     is_worth_resuming: bool,
     guessed_dates: usize,
@@ -113,16 +152,19 @@ impl Batch {
             export.restore_removed_sources(app).await?;
         }
 
-        let reporter = app.ui.progress_reporter();
         let total = inputs.len();
+        let mut hashes = self.hash_cache();
+        let inputs = with_known_files(inputs, hashes.as_mut(), &self.transfer, app).await;
+
+        let reporter = app.ui.progress_reporter();
         let stop = AtomicBool::new(false);
-        let upload = async |(input, slot): (InputResult, BatchSlot)| {
+        let upload = async |((input, known), slot): (PlannedInput, BatchSlot)| {
             slot.until_may_send(file_bytes(&input)).await;
             if stop.load(Ordering::Relaxed) {
                 return None;
             }
             let outcome = match input {
-                Ok(input) => upload_file(&input, &slot, &self.transfer, &reporter, app).await,
+                Ok(input) => self.upload(&input, known, &slot, &reporter, app).await,
                 Err((path, failure)) => {
                     UploadOutcome { path, failure: Some(failure), ..UploadOutcome::default() }
                 }
@@ -166,7 +208,34 @@ impl Batch {
         drop(outcomes);
         drop(reporter);
 
+        // While a file may still be resumed, the records tell the next run which ones are done.
+        if result.rows.len() == total && !result.is_worth_resuming {
+            delete_finished(&result.records);
+            remember_hashes(hashes, &result.hashes);
+        }
         Box::pin(self.finish(result, total, app)).await
+    }
+
+    /// Returns the cache of a command that uploads folders. Files that are named one by one are always read.
+    fn hash_cache(&self) -> Option<HashCache> {
+        let state_dir = config_file::state_dir().ok()?;
+        self.has_folder().then(|| HashCache::new(&state_dir))
+    }
+
+    async fn upload(
+        &self,
+        input: &Input,
+        known: Option<KnownFile>,
+        slot: &BatchSlot,
+        reporter: &ProgressReporter,
+        app: &App,
+    ) -> UploadOutcome {
+        if let Some(known) = known
+            && let Some(outcome) = skip_known_file(input, known, slot, &self.transfer, app).await
+        {
+            return outcome;
+        }
+        Box::pin(upload_file(input, slot, &self.transfer, reporter, app)).await
     }
 
     /// Adds what belongs to the videos, and tells how the whole command has ended.
@@ -176,6 +245,10 @@ impl Batch {
         total: usize,
         app: &App,
     ) -> anyhow::Result<Exit> {
+        let marked = match result.last_known.take() {
+            Some(session) => mark_as_last(&session, &self.transfer, app).await,
+            None => Ok(()),
+        };
         let settled = trashed::settle(&result.trashed, self.on_trashed, app).await;
         if settled == Ok(TrashedVideos::Restored) {
             result.recipients.extend(result.trashed_recipients.drain());
@@ -185,11 +258,6 @@ impl Batch {
         if !result.is_worth_resuming || result.done > 0 {
             let reporter = app.ui.progress_reporter();
             result.kept = self.keep_files(&result.recipients, &reporter, app).await;
-        }
-
-        // While a file may still be resumed, the records tell the next run which ones are done.
-        if result.rows.len() == total && !result.is_worth_resuming {
-            delete_finished(&result.records);
         }
 
         if is_written_at_the_end(app) {
@@ -226,6 +294,7 @@ impl Batch {
             return Ok(exit);
         }
 
+        marked?;
         albums?;
         kept?;
 
@@ -286,12 +355,14 @@ impl Batch {
             return Ok(());
         };
 
-        let path = |input: &Input| {
-            if let Input::File(path, _) = input { path.canonicalize().ok() } else { None }
-        };
-        let paths: HashSet<_> = inputs.iter().flatten().filter_map(path).collect();
-        for (file, record) in records_of_other_clusters(&dir, now, &app.connection.endpoints.value)
-        {
+        let records = records_of_other_clusters(&dir, now, &app.connection.endpoints.value);
+        if records.is_empty() {
+            return Ok(());
+        }
+
+        let paths: HashSet<_> =
+            inputs.iter().filter_map(|input| path_of(input)?.canonicalize().ok()).collect();
+        for (file, record) in records {
             if !paths.contains(&record.path) {
                 continue;
             }
@@ -468,6 +539,13 @@ impl BatchResult {
         }
         self.rows.push(row);
         self.records.extend(outcome.record);
+        self.hashes.extend(outcome.stamped_hash.map(|hash| (outcome.input, hash)));
+
+        // The session of a known file has no id.
+        let becomes_last = |it: &v1::Session| it.stored && !it.is_trashed && !it.is_of_another;
+        if let Some(session) = outcome.session.filter(becomes_last) {
+            self.last_known = session.upload.is_empty().then_some(session);
+        }
         match outcome.failure {
             Some(failure) => {
                 self.failed += 1;

@@ -101,7 +101,7 @@ impl BatchSlot {
 }
 
 /// A file of unknown length counts as long.
-pub(crate) fn is_short(bytes: Option<u64>) -> bool {
+pub fn is_short(bytes: Option<u64>) -> bool {
     bytes.is_some_and(|bytes| bytes <= SHORT_FILE_BYTES_MAX)
 }
 

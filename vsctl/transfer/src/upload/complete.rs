@@ -11,18 +11,26 @@ use super::{
 };
 use crate::scan::files::Input;
 
+/// Whether a video that the library had already has all details that its file could give it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Details {
+    Complete,
+    Unknown,
+}
+
 /// Adds what the upload itself has not carried: the details of a video that the library had already,
 /// and the mark of one that was watched.
 pub(super) async fn add_details(
     input: &Input,
     session: &v1::Session,
+    details: Details,
     transfer: &TransferOptions,
     context: &Context,
     outcome: &mut UploadOutcome,
 ) {
     let Input::File(path, _) = input else { return };
     let mut has_new_details = !session.deduplicated || outcome.is_new_video;
-    if !has_new_details {
+    if !has_new_details && details == Details::Unknown {
         let (found, _) = transfer.options.for_file(path, &transfer.roots);
         match fill_in(&session.video, &transfer.options, &found, context).await {
             Ok(added) if added.is_empty() => {}

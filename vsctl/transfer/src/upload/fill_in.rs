@@ -8,7 +8,10 @@ use vs_core::{
     limit::TAGS_MAX,
     unit::DAY_MS,
 };
-use vs_library::{folder::FOLDER_TAG, naming::VideoFacts};
+use vs_library::{
+    folder::{FOLDER_TAG, FolderPath},
+    naming::VideoFacts,
+};
 use vs_wire::v1;
 use vsctl_base::context::Context;
 
@@ -25,58 +28,17 @@ pub async fn fill_in(
     found: &VideoOptions,
     context: &Context,
 ) -> Result<Vec<&'static str>, Failure> {
-    // A title, a description or a tag on the command line is for a new video, as it always was.
-    let found_title =
-        if found.facts.is_title_set && given.title.is_none() { found.title.clone() } else { None };
-    let found_plot = Some(found.description.clone()).filter(|plot| *plot != given.description);
-    let mut found_tags = found.tags.clone();
-    found_tags.retain(|tag| !given.tags.contains(tag));
-    let found_facts = VideoFacts { is_title_set: false, date_clues: None, ..found.facts.clone() };
-    if found_title.is_none()
-        && found_plot.is_none()
-        && found_tags.is_empty()
-        && found_facts.is_empty()
-    {
+    let found = FoundDetails::new(given, found);
+    if found.is_empty() {
         return Ok(Vec::new());
     }
 
     let request = v1::GetVideoRequest { video: id.to_owned(), ..Default::default() };
     let video = context.query(request, rpc!(meta.get_video)).await?.video.unwrap_or_default();
-    let Some(settings) = video.settings.clone() else { return Ok(Vec::new()) };
-    let known = settings.video_facts();
-    let facts = more_facts(&known, found_facts);
+    let Some(details) = editable_details(video) else { return Ok(Vec::new()) };
 
-    // A video that was moved to the top has a source folder and a later revision, and stays there.
-    let was_edited = video.revision > 1;
-    let was_moved = was_edited && known.source_folder.is_some();
-
-    // An edit may have removed a tag on purpose. So an edited video gets tags only with new facts.
-    let takes_tags = !was_edited || facts.is_some();
-    found_tags.retain(|tag| match tag.key.as_str() {
-        FOLDER_TAG => video.folder().is_top() && !was_moved,
-        key => takes_tags && video.tags.iter().all(|own| own.key != key),
-    });
-    found_tags.truncate(TAGS_MAX.saturating_sub(video.tags.len()));
-
-    let edit = v1::EditVideoRequest {
-        title: found_title.filter(|title| !settings.has_own_title && *title != video.title),
-        description: if video.description.is_empty() { found_plot } else { None },
-        set_tags: found_tags,
-        facts: facts.map(Into::into),
-        if_revision: video.revision,
-        video: video.id,
-        ..Default::default()
-    };
-
-    let parts = [
-        ("title", edit.title.is_some()),
-        ("description", edit.description.is_some()),
-        ("folder", edit.set_tags.iter().any(|tag| tag.key == FOLDER_TAG)),
-        ("tags", edit.set_tags.iter().any(|tag| tag.key != FOLDER_TAG)),
-        ("details", edit.facts.is_some()),
-    ];
-    let added: Vec<_> =
-        parts.into_iter().filter_map(|(part, is_new)| is_new.then_some(part)).collect();
+    let edit = v1::EditVideoRequest { video: id.to_owned(), ..found.missing_from(&details) };
+    let added = parts_of(&edit);
     if !added.is_empty() {
         context.mutate(edit, rpc!(meta.edit_video)).await.map_err(|failure| {
             match failure.code {
@@ -86,6 +48,97 @@ pub async fn fill_in(
         })?;
     }
     Ok(added)
+}
+
+/// Whether [`fill_in`] would add anything to a video with these details.
+pub(super) fn adds_details(
+    details: &v1::EditableDetails,
+    given: &VideoOptions,
+    found: &VideoOptions,
+) -> bool {
+    !parts_of(&FoundDetails::new(given, found).missing_from(details)).is_empty()
+}
+
+/// What the path of a file and the files beside it say.
+struct FoundDetails {
+    title: Option<String>,
+    plot: Option<String>,
+    tags: Vec<v1::Tag>,
+    facts: VideoFacts,
+}
+
+impl FoundDetails {
+    /// A title, a description or a tag on the command line is for a new video only.
+    fn new(given: &VideoOptions, found: &VideoOptions) -> Self {
+        let has_title = found.facts.is_title_set && given.title.is_none();
+        let mut tags = found.tags.clone();
+        tags.retain(|tag| !given.tags.contains(tag));
+
+        Self {
+            title: if has_title { found.title.clone() } else { None },
+            plot: Some(found.description.clone()).filter(|plot| *plot != given.description),
+            tags,
+            facts: VideoFacts { is_title_set: false, date_clues: None, ..found.facts.clone() },
+        }
+    }
+
+    fn is_empty(&self) -> bool {
+        self.title.is_none() && self.plot.is_none() && self.tags.is_empty() && self.facts.is_empty()
+    }
+
+    /// Returns the edit that adds what a video does not have, without the id of that video.
+    fn missing_from(mut self, video: &v1::EditableDetails) -> v1::EditVideoRequest {
+        let known = video.facts.clone().map(VideoFacts::from).unwrap_or_default();
+        let facts = more_facts(&known, self.facts);
+
+        // A video that was moved to the top has a source folder and a later revision, and stays there.
+        let was_edited = video.revision > 1;
+        let was_moved = was_edited && known.source_folder.is_some();
+        let folder = video.tags.iter().find(|tag| tag.key == FOLDER_TAG);
+        let is_at_top = folder.is_none_or(|tag| FolderPath::of_tag(&tag.value).is_top());
+
+        // An edit may have removed a tag on purpose. So an edited video gets tags only with new facts.
+        let takes_tags = !was_edited || facts.is_some();
+        self.tags.retain(|tag| match tag.key.as_str() {
+            FOLDER_TAG => is_at_top && !was_moved,
+            key => takes_tags && video.tags.iter().all(|own| own.key != key),
+        });
+        self.tags.truncate(TAGS_MAX.saturating_sub(video.tags.len()));
+
+        v1::EditVideoRequest {
+            title: self.title.filter(|title| !video.has_own_title && *title != video.title),
+            description: if video.has_description { None } else { self.plot },
+            set_tags: self.tags,
+            facts: facts.map(Into::into),
+            if_revision: video.revision,
+            ..Default::default()
+        }
+    }
+}
+
+/// Returns `None` if the caller may not change the video.
+fn editable_details(video: v1::Video) -> Option<v1::EditableDetails> {
+    let settings = video.settings?;
+    Some(v1::EditableDetails {
+        title: video.title,
+        has_own_title: settings.has_own_title,
+        has_description: !video.description.is_empty(),
+        tags: video.tags,
+        facts: Some(settings.video_facts().into()),
+        revision: video.revision,
+    })
+}
+
+/// Names what an edit adds.
+fn parts_of(edit: &v1::EditVideoRequest) -> Vec<&'static str> {
+    let parts = [
+        ("title", edit.title.is_some()),
+        ("description", edit.description.is_some()),
+        ("folder", edit.set_tags.iter().any(|tag| tag.key == FOLDER_TAG)),
+        ("tags", edit.set_tags.iter().any(|tag| tag.key != FOLDER_TAG)),
+        ("details", edit.facts.is_some()),
+    ];
+    parts.into_iter().filter_map(|(part, is_new)| is_new.then_some(part)).collect()
 }
 
 /// The known facts with the found ones. `None` if that adds nothing.

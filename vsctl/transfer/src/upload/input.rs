@@ -1,6 +1,6 @@
 //! Opens an input, looks for a session to resume, and starts the transfer.
 
-use std::{io, time::Duration};
+use std::{io, path::Path, time::Duration};
 
 use vs_client::{cli::config_file, connect::Client};
 use vs_core::{error::Failure, id::UploadId, text::shell_quote_path};
@@ -9,6 +9,7 @@ use vsctl_base::{context::Context, ui::ProgressReporter};
 
 use super::{
     batch_slot::BatchSlot,
+    hash_cache::{FileStamp, StampedHash},
     machine::{Origin, Setup},
     options::VideoOptions,
     plan,
@@ -38,8 +39,10 @@ pub(super) async fn upload_input(
     let mut options = transfer.options.for_stream();
     let mut known_hash = None;
     let mut resume_file = None;
+    let mut stamp = None;
     if let Source::File(file) = &source {
-        options = options_for_file(file, transfer, outcome)?;
+        options = options_for_file(&file.path, transfer, outcome);
+        stamp = file.whole_file().and_then(FileStamp::before_reading);
 
         // The library can answer with a video that it has only if it is offered the hash.
         outcome.bytes = file.version.size;
@@ -88,17 +91,17 @@ pub(super) async fn upload_input(
 
     outcome.record = sent.finished_record;
     outcome.was_stored_earlier = sent.was_stored_earlier;
-    note_content(&source, outcome);
+    note_content(&source, stamp, outcome);
     sent.result.map_err(|failure| with_resume_hint(failure, input, transfer, context))
 }
 
 /// Returns the options with what the path of a file and the files beside it say.
-fn options_for_file(
-    file: &FileSource,
+pub(super) fn options_for_file(
+    path: &Path,
     transfer: &TransferOptions,
     outcome: &mut UploadOutcome,
-) -> Result<VideoOptions, Failure> {
-    let (mut options, mut warnings) = transfer.options.for_file(&file.path, &transfer.roots);
+) -> VideoOptions {
+    let (mut options, mut warnings) = transfer.options.for_file(path, &transfer.roots);
     if let Some(hiding) = plan::reason_to_hide(&options) {
         warnings.push(plan::keep_hidden(&mut options, hiding));
     }
@@ -109,7 +112,7 @@ fn options_for_file(
     outcome.is_watched = options.is_watched;
     outcome.is_favourite = options.is_favourite;
     outcome.folder = options.folder();
-    Ok(options)
+    options
 }
 
 /// A session that the user has named comes first, then that of an earlier run, then a new one.
@@ -163,10 +166,13 @@ fn new_record(
 }
 
 /// Notes the size and the hash of what was read.
-fn note_content(source: &Source, outcome: &mut UploadOutcome) {
+fn note_content(source: &Source, stamp: Option<FileStamp>, outcome: &mut UploadOutcome) {
     match source {
         Source::File(file) => {
-            outcome.sha256 = outcome.sha256.take().or(file.hash().map(|hash| hash.to_string()))
+            let hash = file.hash();
+            outcome.sha256 = outcome.sha256.take().or(hash.map(|hash| hash.to_string()));
+            outcome.stamped_hash =
+                stamp.zip(hash).map(|(stamp, sha256)| StampedHash { stamp, sha256 });
         }
         Source::Stream(stream) => {
             let (bytes, hash) = stream.size_and_hash();

@@ -4,16 +4,19 @@ use std::fs;
 
 use vs_client::sidecar::ReadSidecar;
 use vs_core::error::Failure;
+use vs_export::video::ExportedVideo;
 use vs_library::files::companions::SidecarFile;
 use vs_wire::v1;
 use vsctl_base::{context::Context, text::truncation_note, ui::ProgressReporter};
 
 use super::{
     batch_slot::BatchSlot,
-    complete::{add_details, ensure_stored},
+    complete::{Details, add_details, ensure_stored},
     duplicate::{age_of_proof, not_replaced, read_stored_copy},
     exported::ExportedUpload,
-    input::upload_input,
+    fill_in::adds_details,
+    input::{options_for_file, upload_input},
+    known::KnownFile,
     options::{OnDuplicate, WaitUntil},
     plan::Conclusion,
     purpose::Purpose,
@@ -62,6 +65,44 @@ pub async fn upload_file(
     }
 }
 
+/// Completes the video of a known file, as its upload would. Returns `None` if the file has to be uploaded after all.
+pub async fn skip_known_file(
+    input: &Input,
+    known: KnownFile,
+    slot: &BatchSlot,
+    transfer: &TransferOptions,
+    context: &Context,
+) -> Option<UploadOutcome> {
+    let Input::File(path, files) = input else { return None };
+    if !known.is_current(path) || !matches!(ExportedVideo::beside(path), Ok(None)) {
+        return None;
+    }
+
+    // The library was not asked about a file that has to be hidden.
+    let mut outcome =
+        UploadOutcome { path: input.name(), input: path.clone(), ..UploadOutcome::default() };
+    let found = options_for_file(path, transfer, &mut outcome);
+    if found.private != transfer.options.private {
+        return None;
+    }
+
+    // A batch that has stopped must change no further video.
+    slot.mark_accepted();
+    slot.until_previous_has_ended().await;
+    if slot.is_cancelled() {
+        return None;
+    }
+
+    let KnownFile { session, details, .. } = known;
+    let age = age_of_proof(&session, context);
+    outcome.notices.extend(age.map(|age| format!("{}: {age}", outcome.path)));
+
+    let is_complete = details.is_some_and(|it| !adds_details(&it, &transfer.options, &found));
+    let details = if is_complete { Details::Complete } else { Details::Unknown };
+    let sidecars = read_sidecars(files, transfer.encoding);
+    Some(conclude(input, session, details, sidecars, transfer, context, outcome).await)
+}
+
 async fn upload_with_sidecars(
     input: &Input,
     slot: &BatchSlot,
@@ -72,23 +113,31 @@ async fn upload_with_sidecars(
 ) -> UploadOutcome {
     outcome.is_new_video = transfer.options.on_duplicate == OnDuplicate::New;
 
-    let files = if let Input::File(_, files) = input { files.clone() } else { Vec::new() };
-    let sidecars = read_sidecars(&files, transfer.encoding);
+    let sidecars = read_sidecars(sidecar_files(input), transfer.encoding);
     let mut sent = Vec::from_iter(sidecars.iter().flatten().map(|read| read.message.clone()));
     if let Some(saved) = transfer.options.purpose.saved_file() {
         sent.extend_from_slice(&saved.sidecars);
     }
 
     let upload = upload_verified(input, sent, slot, transfer, reporter, context, &mut outcome);
-    let result = Box::pin(upload).await;
-    let session = match result {
-        Ok(session) => session,
-        Err(failure) => {
-            outcome.failure = Some(failure);
-            return outcome;
+    match Box::pin(upload).await {
+        Ok(session) => {
+            conclude(input, session, Details::Unknown, sidecars, transfer, context, outcome).await
         }
-    };
+        Err(failure) => UploadOutcome { failure: Some(failure), ..outcome },
+    }
+}
 
+/// Notes how a session has ended, and gives its video the details and the sidecars that are missing.
+async fn conclude(
+    input: &Input,
+    session: v1::Session,
+    details: Details,
+    sidecars: Vec<Result<ReadSidecar, String>>,
+    transfer: &TransferOptions,
+    context: &Context,
+    mut outcome: UploadOutcome,
+) -> UploadOutcome {
     let mut options = transfer.options.clone();
     options.keep_unplayable |=
         matches!(input, Input::File(path, _) if DiscExtra::of(path).is_some());
@@ -99,18 +148,23 @@ async fn upload_with_sidecars(
     note_session(&session, &mut outcome);
 
     if conclusion.may_change_video {
-        Box::pin(add_details(input, &session, transfer, context, &mut outcome)).await;
+        Box::pin(add_details(input, &session, details, transfer, context, &mut outcome)).await;
     }
     outcome.notices.extend(conclusion.notice.map(|notice| format!("{}: {notice}", input.name())));
 
     // An upload that failed without making a video needs no warning about its sidecars.
     let has_failed_wholly = session.video.is_empty() && outcome.failure.is_some();
     if conclusion.may_change_video && !has_failed_wholly {
-        Box::pin(store_sidecars(&files, sidecars, &session, context, &mut outcome)).await;
+        let files = sidecar_files(input);
+        Box::pin(store_sidecars(files, sidecars, &session, context, &mut outcome)).await;
     }
 
     outcome.session = Some(session);
     outcome
+}
+
+fn sidecar_files(input: &Input) -> &[SidecarFile] {
+    if let Input::File(_, files) = input { files } else { &[] }
 }
 
 /// Copies what the library says of the file into its outcome.

@@ -105,12 +105,15 @@ impl ResumeFile {
         serde_json::from_str(&text).ok()
     }
 
-    /// Saves the record durably.
+    /// Saves the record. It survives a power cut only after [`Self::sync`].
     pub(crate) fn write(&mut self, record: &ResumeRecord) -> io::Result<()> {
         let bytes = serde_json::to_vec(record).map_err(io::Error::other)?;
         self.file.set_len(0)?;
         self.file.rewind()?;
-        self.file.write_all(&bytes)?;
+        self.file.write_all(&bytes)
+    }
+
+    pub(crate) fn sync(&self) -> io::Result<()> {
         self.file.sync_data()
     }
 
@@ -194,7 +197,7 @@ pub fn new_upload() -> UploadId {
 /// Any other form would make an upload start over that was interrupted before an upgrade. That is why it stays `Debug` text,
 /// and why the empty fields that earlier builds did not have are cut out.
 pub(crate) fn stable_text(request: &v1::BeginRequest) -> String {
-    const LATER_FIELDS: [&str; 14] = [
+    const LATER_FIELDS: [&str; 15] = [
         r#", tus_metadata: """#,
         r#", private: false, owner: "", video: """#,
         r#", repairs: "", viewers: []"#,
@@ -209,6 +212,7 @@ pub(crate) fn stable_text(request: &v1::BeginRequest) -> String {
         ", absent: []",
         r#", cut_from: """#,
         ", kept: None",
+        ", only_if_known: false",
     ];
     LATER_FIELDS.iter().fold(format!("{request:?}"), |text, field| text.replace(field, ""))
 }

@@ -33,6 +33,8 @@ use super::{
 
 /// How long a watch may be silent before the transfer is told.
 const WATCH_SILENCE: Duration = Duration::from_secs(2);
+/// The resume record of a file of this length is synced.
+const SYNCED_RECORD_BYTES_MIN: u64 = 64 << 20;
 
 /// The opened input of an upload.
 #[derive(Clone, Debug)]
@@ -218,7 +220,11 @@ impl Driver<'_> {
         record.sending_time = checkpoint.sending_time;
         record.sha256 = checkpoint.sha256;
 
-        if let Err(error) = file.write(record)
+        // After a power cut, sending a short file again costs less than the syncs of a whole batch.
+        let is_short =
+            self.upload.source.size().is_some_and(|bytes| bytes < SYNCED_RECORD_BYTES_MIN);
+        let saved = file.write(record).and_then(|()| if is_short { Ok(()) } else { file.sync() });
+        if let Err(error) = saved
             && !self.has_warned_of_record
         {
             self.has_warned_of_record = true;

@@ -200,6 +200,14 @@ impl FileSource {
         self.path.file_name().unwrap_or(self.path.as_os_str()).to_string_lossy().into_owned()
     }
 
+    /// Returns its path, unless it is taken out of a disc.
+    pub(crate) fn whole_file(&self) -> Option<&Path> {
+        match &self.parts[..] {
+            [only] if only.range.is_none() && only.path == self.path => Some(&self.path),
+            _ => None,
+        }
+    }
+
     /// Returns its path without links. That of a DVD's title leads to no file.
     pub(crate) fn canonical_path(&self) -> io::Result<PathBuf> {
         match dvd::split_title_path(&self.path) {

@@ -15,6 +15,7 @@ use vs_wire::{
 };
 
 use super::{
+    hash_cache::StampedHash,
     limits::BandwidthLimit,
     options::{VideoOptions, WaitUntil},
 };
@@ -68,6 +69,8 @@ pub struct UploadOutcome {
     pub is_watched: bool,
     /// Whether such a file says that it is a favourite.
     pub is_favourite: bool,
+    /// The hash of the file, if it may be remembered.
+    pub stamped_hash: Option<StampedHash>,
     /// The folder that the file was meant for, even if it is a duplicate of a video elsewhere.
     pub folder: FolderPath,
 }

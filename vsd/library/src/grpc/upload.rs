@@ -36,6 +36,14 @@ impl Upload for Uploader {
         )
     }
 
+    async fn find_known(
+        &self,
+        request: Request<v1::FindKnownRequest>,
+    ) -> Reply<v1::FindKnownResponse> {
+        let (call, request) = split(request)?;
+        reply(self.find_known_uploads(&call.caller, request).await)
+    }
+
     async fn append(
         &self,
         request: Request<Streaming<v1::AppendRequest>>,

@@ -5,7 +5,7 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
 };
 
-pub(super) fn check_file_count(files: usize) -> Result<(), Failure> {
+pub(crate) fn check_file_count(files: usize) -> Result<(), Failure> {
     if files > PAGE_ITEMS_MAX as usize {
         let what = format!("the request exceeds the maximum of {PAGE_ITEMS_MAX} files");
         return Err(Failure::new(ErrorCode::Invalid, what));

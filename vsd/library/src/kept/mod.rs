@@ -5,6 +5,6 @@
 mod add;
 pub(crate) mod check;
 mod copies;
-mod limit;
+pub(crate) mod limit;
 mod lookup;
 pub mod tree;

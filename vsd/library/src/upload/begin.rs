@@ -73,7 +73,9 @@ pub(super) fn begin_command(
 
     // Uploads of a file find its asset only if they have the same options.
     let earlier_options = repaired.as_ref().or(exported.as_ref()).map(|asset| &asset.options);
-    let renditions = earlier_options.map_or(described.renditions, |old| old.renditions.clone());
+    let mut renditions = earlier_options.map_or(described.renditions, |old| old.renditions.clone());
+    renditions.sort();
+    renditions.dedup();
 
     let mut facts = facts_of(request.facts, &request.more_facts_json)?;
     facts.check()?;

@@ -40,15 +40,7 @@ impl Uploader {
         let state = self.meta().read().await?;
         let view = state.view();
         let Some(asset) = view.asset_with_content(content, options)? else { return Ok(None) };
-        let width = self
-            .meta()
-            .layouts()
-            .get(&view, asset.placement_epoch)?
-            .map_or(1, |layout| layout.width());
-        if asset.tier().is_some()
-            || spare_members(asset.scheme, width) > 0
-            || !view.is_reusable(&asset)?
-        {
+        if !self.is_only_copy(&view, &asset)? || !view.is_reusable(&asset)? {
             return Ok(None);
         }
 
@@ -62,6 +54,17 @@ impl Uploader {
         Ok(Some(running.clone()))
     }
 
+    /// Whether neither other nodes nor a tier protect an asset.
+    pub(super) fn is_only_copy(
+        &self,
+        view: &View<'_>,
+        asset: &AssetRecord,
+    ) -> Result<bool, Failure> {
+        let layout = self.meta().layouts().get(view, asset.placement_epoch)?;
+        let width = layout.map_or(1, |layout| layout.width());
+        Ok(asset.tier().is_none() && spare_members(asset.scheme, width) == 0)
+    }
+
     async fn run_proof(self, asset: AssetRecord, keys: Vec<ChunkKey>) -> Result<(), Failure> {
         let outcome = self.read_or_mark(&asset, keys).await;
         lock(&self.inner.duplicate_proofs).running.remove(&asset.id);
@@ -70,7 +73,7 @@ impl Uploader {
 
     async fn read_or_mark(&self, asset: &AssetRecord, keys: Vec<ChunkKey>) -> Result<(), Failure> {
         let store = self.host().store();
-        if keys.iter().any(|key| store.known_status(key) != ReplicaState::Stored) {
+        if !is_on_this_node(store, &keys) {
             // Other nodes may have those chunks.
             return Box::pin(verify_asset(self.host(), asset)).await.map(drop);
         }
@@ -80,7 +83,7 @@ impl Uploader {
             proofs.fully_read_at.retain(|_, at| at.elapsed() < FULL_READ_TTL);
             proofs.fully_read_at.contains_key(&asset.id)
         };
-        if was_read && are_all_intact(store, one_of_each_dir(store, &keys)).await? {
+        if was_read && have_disks_answered(store, &keys).await? {
             return Ok(());
         }
         if are_all_intact(store, keys).await? {
@@ -95,7 +98,10 @@ impl Uploader {
 }
 
 /// Lists the chunks that the video needs, which leaves out unfinished renditions.
-fn stored_chunks(view: &View<'_>, asset: &AssetRecord) -> Result<Vec<ChunkKey>, TableError> {
+pub(super) fn stored_chunks(
+    view: &View<'_>,
+    asset: &AssetRecord,
+) -> Result<Vec<ChunkKey>, TableError> {
     let mut keys = Vec::new();
     for part in view.parts_of(asset) {
         let part = part?;
@@ -106,12 +112,21 @@ fn stored_chunks(view: &View<'_>, asset: &AssetRecord) -> Result<Vec<ChunkKey>, 
     Ok(keys)
 }
 
-/// Chooses one chunk for each set of directories that holds some.
-fn one_of_each_dir(store: &ChunkStore, keys: &[ChunkKey]) -> Vec<ChunkKey> {
+/// Whether this node has all these chunks, and knows of no damage. It touches no disk.
+pub(super) fn is_on_this_node(store: &ChunkStore, keys: &[ChunkKey]) -> bool {
+    keys.iter().all(|key| store.known_status(key) == ReplicaState::Stored)
+}
+
+/// Reads one chunk for each set of directories that holds some, which finds a disk that has died unnoticed.
+pub(super) async fn have_disks_answered(
+    store: &ChunkStore,
+    keys: &[ChunkKey],
+) -> Result<bool, Failure> {
     let mut seen = BTreeSet::new();
     let holders =
         |key: &ChunkKey| BTreeSet::from_iter(store.dirs_with(key).iter().map(|dir| dir.id()));
-    keys.iter().copied().filter(|key| seen.insert(holders(key))).collect()
+    let samples = keys.iter().copied().filter(|key| seen.insert(holders(key))).collect();
+    are_all_intact(store, samples).await
 }
 
 /// Reads chunks from their devices, past the caches.

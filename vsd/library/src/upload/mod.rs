@@ -22,6 +22,7 @@ mod finish;
 pub mod handle;
 mod head_start;
 pub(crate) mod host;
+mod known;
 pub(crate) mod listing;
 pub(crate) mod packs;
 mod running_proofs;

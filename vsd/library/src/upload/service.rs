@@ -79,7 +79,11 @@ impl Uploader {
         }
 
         let is_in_advance = request.in_advance;
+        let is_only_if_known = request.only_if_known;
         let mut begin = begin_command(self, &call.caller, request, access)?;
+        if is_only_if_known {
+            self.check_is_known(&begin).await?;
+        }
         if is_in_advance {
             check_can_begin_in_advance(self, &call.caller, &begin)?;
 
@@ -90,8 +94,9 @@ impl Uploader {
         let upload = begin.upload;
         check_programs(&self.options().media)?;
 
-        // The copy of an exported video is read only for `--verify`, or a rerun would read the whole library.
-        let needs_proof = !begin.access.is_confined && begin.listing.same_as.is_none();
+        // The copy of a known file or an exported video is read only for `--verify`, or a rerun would read the whole library.
+        let is_rerun = is_only_if_known || begin.listing.same_as.is_some();
+        let needs_proof = !begin.access.is_confined && !is_rerun;
         if needs_proof
             && let Some(offered) = begin.offered_sha256
             && let Some(proof) = self.prove_duplicate(&offered, &begin.options).await?
@@ -104,7 +109,9 @@ impl Uploader {
                     .hint("try again in a few minutes")
             })?;
         }
-        check_can_begin(self, &begin).await?;
+        if !is_only_if_known {
+            check_can_begin(self, &begin).await?;
+        }
 
         // The offered hash may list a second video of the file at once.
         if let Some(offered) = begin.offered_sha256

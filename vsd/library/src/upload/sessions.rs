@@ -325,7 +325,7 @@ impl Uploader {
                 session.size = *bytes;
                 session.durable_offset = *bytes;
             }
-            UploadPhase::Ended(end) => fill_outcome(&mut session, record, end, view)?,
+            UploadPhase::Ended(end) => fill_outcome(&mut session, record, end, self.meta(), view)?,
         }
 
         let is_only_here = session.stored && view.storage_node_count()? == 1;
@@ -449,6 +449,7 @@ fn fill_outcome(
     session: &mut v1::Session,
     record: &UploadRecord,
     end: &UploadEnd,
+    meta: &Meta,
     view: &View<'_>,
 ) -> Result<(), Failure> {
     let state = session.state();
@@ -492,13 +493,7 @@ fn fill_outcome(
             && video.access.owner != record.access.owner;
     }
     if let Some(asset) = view.asset(record.asset)? {
-        let room = view.layout(asset.placement_epoch)?.map_or(0, |layout| layout.width());
-        session.logical_bytes = asset.track_bytes();
-        session.physical_bytes = asset.physical_bytes(room);
-        session.duration_ms = asset.duration_ms();
-        session.sha256 = asset.sha256.map(|hash| hash.0.to_vec()).unwrap_or_default();
-        session.size = asset.bytes;
-        session.missing_ms = asset.missing_ms();
+        fill_asset(session, meta, view, &asset, record.video)?;
         session.date_is_guess = !session.deduplicated
             && view.video(record.video)?.is_some_and(|video| has_guessed_date(&video, &asset));
         if state == SessionState::Ready {
@@ -509,16 +504,37 @@ fn fill_outcome(
         if !session.deduplicated {
             session.warnings.extend(single_copy_warning(view, &asset)?);
         }
-        fill_repair(session, record, &asset, view)?;
-
-        let asset = view.track_owners(&asset)?.project(asset, record.video, HiddenTracks::Included);
-        let sidecars = asset
-            .tracks
-            .iter()
-            .filter(|track| matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster));
-        session.sidecar_hashes = sidecars.map(|track| track.sha256.0.to_vec()).collect();
+        fill_repair(session, record);
+        if session.deduplicated {
+            fill_tier(session, view, &asset)?;
+        }
     }
     session.durable_offset = session.size;
+    Ok(())
+}
+
+/// Fills in the sizes and the hashes of what is stored for a video.
+pub(super) fn fill_asset(
+    session: &mut v1::Session,
+    meta: &Meta,
+    view: &View<'_>,
+    asset: &AssetRecord,
+    video: VideoId,
+) -> Result<(), Failure> {
+    let room = meta.layouts().get(view, asset.placement_epoch)?.map_or(0, |layout| layout.width());
+    session.logical_bytes = asset.track_bytes();
+    session.physical_bytes = asset.physical_bytes(room);
+    session.duration_ms = asset.duration_ms();
+    session.sha256 = asset.sha256.map(|hash| hash.0.to_vec()).unwrap_or_default();
+    session.size = asset.bytes;
+    session.missing_ms = asset.missing_ms();
+
+    let asset = view.track_owners(asset)?.project(asset.clone(), video, HiddenTracks::Included);
+    let sidecars = asset
+        .tracks
+        .iter()
+        .filter(|track| matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster));
+    session.sidecar_hashes = sidecars.map(|track| track.sha256.0.to_vec()).collect();
     Ok(())
 }
 
@@ -563,13 +579,8 @@ fn has_guessed_date(video: &VideoRecord, asset: &AssetRecord) -> bool {
         && recorded_date(video, asset).is_none_or(RecordedDate::is_guess)
 }
 
-/// Says what has become of a stored copy that could not be read, or how sure a duplicate is.
-fn fill_repair(
-    session: &mut v1::Session,
-    record: &UploadRecord,
-    asset: &AssetRecord,
-    view: &View<'_>,
-) -> Result<(), Failure> {
+/// Says what has become of a stored copy that could not be read.
+fn fill_repair(session: &mut v1::Session, record: &UploadRecord) {
     match record.repair.outcome {
         Some(RepairOutcome::Replaced) => session
             .notices
@@ -582,16 +593,20 @@ fn fill_repair(
         )),
         None => {}
     }
+}
 
-    if session.deduplicated {
-        session.tier = view.tier_name(asset.tier())?.unwrap_or_default();
-        session.verified_at_ms = asset.objects.verified_ms.unwrap_or(0);
-        // Before the cluster version is raised, such a video still counts as a duplicate.
-        if view.is_in_doubt(asset)? {
-            session
-                .warnings
-                .push("the library's copy is currently unreadable; keep your file".into());
-        }
+/// Says which tier has the stored copy of a duplicate, and how sure that copy is.
+pub(super) fn fill_tier(
+    session: &mut v1::Session,
+    view: &View<'_>,
+    asset: &AssetRecord,
+) -> Result<(), Failure> {
+    session.tier = view.tier_name(asset.tier())?.unwrap_or_default();
+    session.verified_at_ms = asset.objects.verified_ms.unwrap_or(0);
+
+    // Before the cluster version is raised, such a video still counts as a duplicate.
+    if view.is_in_doubt(asset)? {
+        session.warnings.push("the library's copy is currently unreadable; keep your file".into());
     }
     Ok(())
 }

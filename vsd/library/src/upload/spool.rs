@@ -102,6 +102,11 @@ impl Spool {
         }
     }
 
+    /// How many bytes of an upload are written, whether or not they are synced.
+    pub(crate) fn length(&self, upload: UploadId) -> io::Result<u64> {
+        Ok(fs::metadata(self.path(upload))?.len())
+    }
+
     pub(crate) fn is_encrypted(&self, upload: UploadId) -> bool {
         self.tags(upload).exists()
     }

@@ -117,6 +117,7 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Library/ListSources",
             "/vs.v1.Access/ListGroups",
             "/vs.v1.Upload/Begin",
+            "/vs.v1.Upload/FindKnown",
             "/vs.v1.Upload/Append",
             "/vs.v1.Upload/Finish",
             "/vs.v1.Upload/Watch",

@@ -101,6 +101,7 @@ pub mod command;
 pub(crate) mod compare;
 pub(crate) mod deadlines;
 pub mod draft_end;
+pub mod duplicate_search;
 pub(crate) mod fsck;
 pub(crate) mod incarnation;
 pub(crate) mod kv;

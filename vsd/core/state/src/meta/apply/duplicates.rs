@@ -10,29 +10,18 @@ use vs_library::{folder::FOLDER_TAG, naming::VideoFacts};
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
 use crate::meta::{
+    duplicate_search::{DuplicateAsset, DuplicateSearch, VIDEOS_PER_ASSET_MAX},
     replay_rules::Rule,
     table::{
-        accounts::{AccountRole, Principals},
+        accounts::Principals,
         assets::AssetRecord,
         events::EventKind,
         rejection::{Reason, Rejection},
         response::Response,
         uploads::{OnDuplicate, RepairOutcome, UploadEnd, UploadRecord},
-        verdict::Placed,
         videos::{self, UploadedAgain, VideoRecord},
     },
 };
-
-/// The most videos that can share an asset. It is limited because one command has to move all of
-/// them to another asset.
-const VIDEOS_PER_ASSET_MAX: u32 = 100;
-
-/// An undamaged asset with the uploaded content, and the video to answer with.
-pub(crate) struct DuplicateAsset {
-    asset: AssetId,
-    /// `None` if the asset has no video that this upload may be told of.
-    pub(crate) video: Option<VideoId>,
-}
 
 impl ApplyContext<'_, '_> {
     /// The undamaged asset with this content, if there is one.
@@ -41,66 +30,7 @@ impl ApplyContext<'_, '_> {
         content: &Hash,
         upload: &UploadRecord,
     ) -> Result<Option<DuplicateAsset>, ApplyError> {
-        if let Some(video) = upload.listing.same_as
-            && let Some(asset) = self.view().reusable_asset_of(video, content)?
-        {
-            return Ok(Some(DuplicateAsset { asset: asset.id, video: Some(video) }));
-        }
-
-        let Some(asset) = self.view().asset_with_content(content, &upload.options)? else {
-            return Ok(None);
-        };
-        if upload.repair.target.is_some() || !self.view().is_reusable(&asset)? {
-            return Ok(None);
-        }
-        Ok(Some(DuplicateAsset {
-            asset: asset.id,
-            video: self.video_of_asset(asset.id, upload)?.map(|video| video.id),
-        }))
-    }
-
-    /// The video of the asset to answer an upload with, preferably one that is not in the trash.
-    fn video_of_asset(
-        &self,
-        asset: AssetId,
-        upload: &UploadRecord,
-    ) -> Result<Option<VideoRecord>, ApplyError> {
-        let videos = self.view().videos_of(asset, VIDEOS_PER_ASSET_MAX)?;
-        let (usable, of_others): (Vec<_>, Vec<_>) =
-            videos.into_iter().partition(|video| may_be_answered_with(upload, video));
-        if usable.is_empty() && upload.on_duplicate == OnDuplicate::Show {
-            return self.seen_by_uploader(of_others, upload);
-        }
-
-        let at = usable.iter().position(|video| video.trashed.is_none()).unwrap_or(0);
-        Ok(usable.into_iter().nth(at))
-    }
-
-    /// One of these videos that the account of an upload sees. Whoever uploads a file as private
-    /// wants a video of their own.
-    fn seen_by_uploader(
-        &self,
-        videos: Vec<VideoRecord>,
-        upload: &UploadRecord,
-    ) -> Result<Option<VideoRecord>, ApplyError> {
-        // Age ratings depend on the rules for names, which differ between builds.
-        let uploader =
-            self.view().owner(&upload.access)?.filter(|account| account.age_limit.is_none());
-        if upload.access.viewers.is_some() {
-            return Ok(None);
-        }
-        let Some(mut uploader) = uploader else {
-            return Ok(None);
-        };
-        // The upload of an operator is confined if its token may not see everything.
-        uploader.role = uploader.role.min(upload.listing.role.unwrap_or(AccountRole::Uploader));
-
-        let rules = self.view().folder_rules()?.rules;
-        let is_seen = |video: &VideoRecord| {
-            (video.trashed.is_none() || upload.listing.leaves_trashed)
-                && uploader.verdict(Placed::new(video, &video.folder()), &rules).is_ok()
-        };
-        Ok(videos.into_iter().filter(is_seen).min_by_key(|video| video.trashed.is_some()))
+        Ok(DuplicateSearch::of(upload).find(&self.view(), content)?)
     }
 
     /// Ends an upload whose content the library already has, and deletes the asset that it was
@@ -153,7 +83,7 @@ impl ApplyContext<'_, '_> {
         };
 
         // The video to answer with is chosen first, while the old asset still has its videos.
-        let video = self.video_of_asset(replaced.id, upload)?;
+        let video = DuplicateSearch::of(upload).video_of_asset(&self.view(), replaced.id)?;
         if self.view().follows(Rule::Recovery)? {
             if self.would_lose_tracks(upload, &replaced, asset, content)?
                 || self.is_in_doubt_for_others(upload, &replaced)?
@@ -218,8 +148,9 @@ impl ApplyContext<'_, '_> {
         id: VideoId,
         upload: &UploadRecord,
     ) -> Result<bool, ApplyError> {
+        let search = DuplicateSearch::of(upload);
         let is_only_shown = upload.on_duplicate == OnDuplicate::Show
-            && self.view().video(id)?.is_some_and(|video| !may_be_answered_with(upload, &video));
+            && self.view().video(id)?.is_some_and(|video| !search.may_be_answered_with(&video));
         let stays_trashed =
             upload.listing.leaves_trashed && self.require_video(id)?.trashed.is_some();
         if upload.on_duplicate == OnDuplicate::Leave || is_only_shown || stays_trashed {
@@ -350,17 +281,6 @@ impl ApplyContext<'_, '_> {
         self.event(EventKind::VideoListed { video: video.id, asset: video.asset })?;
         Ok(())
     }
-}
-
-/// Whether an upload may be answered with this video of the same content.
-fn may_be_answered_with(upload: &UploadRecord, video: &VideoRecord) -> bool {
-    if video.access.owner == upload.access.owner {
-        return true;
-    }
-
-    // An operator's private upload must not hide the video of another account.
-    let would_hide_it = upload.access.viewers.is_some() && video.access.owner.is_some();
-    !upload.access.is_confined && !would_hide_it
 }
 
 /// The response to the writer of an upload that has ended.
