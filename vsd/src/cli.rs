@@ -17,7 +17,7 @@ use vsd_base::{
     system::{exit_now, print},
 };
 use vsd_cluster::join::first_start::StartMode;
-use vsd_library::ffmpeg::{original_cutter, sample_lister};
+use vsd_library::ffmpeg::{index_reader, original_cutter};
 
 use crate::{
     commands::{
@@ -261,8 +261,8 @@ pub fn main() -> ExitCode {
     let is_child = |argument: &str| std::env::args_os().skip(1).eq([argument]);
     let exit_code =
         |ran: std::io::Result<()>| ran.map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS);
-    if is_child(sample_lister::CHILD_ARGUMENT) {
-        return exit_code(sample_lister::run_as_child());
+    if is_child(index_reader::CHILD_ARGUMENT) {
+        return exit_code(index_reader::run_as_child());
     }
     if is_child(original_cutter::CHILD_ARGUMENT) {
         return exit_code(original_cutter::run_as_child());

@@ -4,13 +4,13 @@ use bytes::Bytes;
 use serde_json::{Value, json};
 use vs_core::{codec, media::mp4::Splitter};
 use vsd_core_media::upload::{
+    ordinary::{IndexFacts, read_index},
     remux::{
-        index::list_samples,
         remuxer::Remuxer,
         table::{Coding, ListedTrack, SampleTable},
         timeline::plan_timelines,
     },
-    track_plan::plan_media,
+    track_plan::{MediaError, plan_media},
 };
 
 /// The length that the file is said to have.
@@ -18,7 +18,13 @@ const FILE_BYTES: u64 = 256 << 10;
 
 /// Whether its tracks could be made without ffmpeg.
 pub(crate) fn accepts(moov: &[u8]) -> bool {
-    let Ok(table) = list_samples(moov) else { return false };
+    let Ok(IndexFacts { table, report }) = read_index(moov) else { return false };
+    if let Ok(report) = report {
+        assert!(
+            !matches!(plan_media(report.as_bytes()), Err(MediaError::Unreadable(_))),
+            "{report}"
+        );
+    }
     assert_eq!(codec::decode::<SampleTable>(&codec::encode(&table)).ok().as_ref(), Some(&table));
 
     let streams: Vec<_> = (0..table.streams).map(|index| as_probed(&table, index)).collect();

@@ -28,11 +28,12 @@ use vsd_core_media::upload::{
     track_plan::{MediaPlan, TrackPlan, plan_media},
 };
 
-const PICTURES: &str = "-f lavfi -i testsrc2=size=160x90:rate=30000/1001:duration=5";
-const SOUND: &str = "-f lavfi -i sine=sample_rate=44100:duration=5";
-const H264: &str = "-c:v libx264 -preset veryfast -g 90 -pix_fmt yuv420p -c:a aac";
-const HEVC: &str = "-c:v libx265 -preset ultrafast -x265-params log-level=none -tag:v hvc1";
-const HLG: &str = "-color_primaries bt2020 -color_trc arib-std-b67 -colorspace bt2020nc";
+pub(super) const PICTURES: &str = "-f lavfi -i testsrc2=size=160x90:rate=30000/1001:duration=5";
+pub(super) const SOUND: &str = "-f lavfi -i sine=sample_rate=44100:duration=5";
+pub(super) const H264: &str = "-c:v libx264 -preset veryfast -g 90 -pix_fmt yuv420p -c:a aac";
+pub(super) const HEVC: &str =
+    "-c:v libx265 -preset ultrafast -x265-params log-level=none -tag:v hvc1";
+pub(super) const HLG: &str = "-color_primaries bt2020 -color_trc arib-std-b67 -colorspace bt2020nc";
 
 const VIDEO_BOXES: [&[u8; 4]; 5] = [b"avcC", b"hvcC", b"colr", b"dvcC", b"dvvC"];
 /// Releases of ffmpeg differ in how long the last packet lasts.
@@ -127,7 +128,7 @@ fn compare_collection(folder: &Path) {
     assert!(remuxed > 0, "no file of the collection is ordinary");
 }
 
-fn generate(folder: &Path, name: &str, args: &str) -> PathBuf {
+pub(super) fn generate(folder: &Path, name: &str, args: &str) -> PathBuf {
     let file = folder.join(name);
     ffmpeg(&Vec::from_iter(args.split_whitespace().chain(file.to_str())));
     file
@@ -176,7 +177,7 @@ fn assert_same(ours: &Played, expected: &Played, name: &str) {
     assert!(ends.0.abs_diff(ends.1) <= END_US_IGNORED, "{name} ends at {ends:?}");
 }
 
-fn probe(file: &Path) -> Option<MediaPlan> {
+pub(super) fn probe(file: &Path) -> Option<MediaPlan> {
     let report = Command::new("ffprobe").args(["-v", "quiet"]).args(PROBE_ARGS).arg(file).output();
     plan_media(&report.expect("ffprobe runs").stdout).ok()
 }

@@ -138,7 +138,7 @@ impl Gate {
     /// piece of each run is held.
     pub(crate) fn holding() -> Self {
         let script = r#"#!/bin/sh
-            case "$*" in *pipe:0*libx264*) ;; *) exec ffmpeg "$@";; esac
+            case "$*" in *" -i pipe:"*libx264*) ;; *) exec ffmpeg "$@";; esac
             ffmpeg "$@" || exit
             until grep -qE 'pass|fail' "$0.mode"; do test -e "$0" || exit; sleep 0.1; done
             grep -q pass "$0.mode""#;

@@ -5,7 +5,7 @@ use std::{io, ops::Range};
 use super::boxes::BoxHeader;
 
 /// The most boxes that are looked at. An ordinary file has fewer than ten.
-const BOXES_MAX: usize = 64;
+pub const BOXES_MAX: usize = 64;
 
 /// Where a file has its index.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -21,7 +21,6 @@ use vsd_core_media::{
     upload::{
         ffmpeg_args::Excerpt,
         host::{MediaHost, ProcessError, TrackHost, UploadEvent},
-        remux::{table::SampleTable, unusual::Unusual},
         track_plan::{MediaPlan, TrackPlan},
     },
 };
@@ -71,7 +70,7 @@ impl Originals for WorkerTools {
         let file = LoopbackFile::serve(asset.bytes, Arc::new(read_at)).await.map_err(|error| {
             Failure::new(ErrorCode::Internal, "cannot serve the original to ffmpeg").because(error)
         })?;
-        Ok(OriginalHost { tools: self.clone(), asset: asset.id, chunks, file })
+        Ok(OriginalHost { tools: self.clone(), asset: asset.id, bytes: asset.bytes, chunks, file })
     }
 }
 
@@ -113,6 +112,7 @@ impl OriginalChunks {
 pub struct OriginalHost {
     tools: WorkerTools,
     asset: AssetId,
+    bytes: u64,
     chunks: Arc<OriginalChunks>,
     file: LoopbackFile,
 }
@@ -135,15 +135,7 @@ impl MediaHost for OriginalHost {
     }
 
     async fn probe(&self) -> Result<MediaPlan, ProcessError> {
-        self.tools.ffmpeg.probe(&self.file.url).await
-    }
-
-    fn lists_samples(&self) -> bool {
-        self.tools.ffmpeg.is_replaceable()
-    }
-
-    async fn list_samples(&self, index: Bytes) -> Result<SampleTable, Unusual> {
-        self.tools.ffmpeg.list_samples(index).await
+        self.tools.ffmpeg.probe_host(self, self.bytes, &self.file.url).await
     }
 
     async fn start_process(

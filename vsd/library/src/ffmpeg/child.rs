@@ -5,8 +5,9 @@
 //! SIGKILL, and always reaped.
 
 use std::{
+    ffi::OsStr,
     io::ErrorKind,
-    os::unix::process::ExitStatusExt,
+    os::{fd::OwnedFd, unix::process::ExitStatusExt},
     path::{Path, PathBuf},
     process::{ExitStatus, Stdio},
     time::Duration,
@@ -37,7 +38,7 @@ use vsd_core_media::{
     },
 };
 
-use super::recorded;
+use super::{limits::Limits, recorded};
 
 /// Containers that are opened, by ffmpeg's names. Playlists and anything else that names other
 /// files are not among them, and so neither is `mlv`. `mjpeg` would take photos.
@@ -80,8 +81,6 @@ const INTERRUPTED: i32 = 255;
 const DRIVER_VARIABLES: [&str; 3] = ["LIBVA_DRIVER_NAME", "LIBVA_DRIVERS_PATH", "LD_LIBRARY_PATH"];
 /// Exit statuses of the wrappers when the program cannot be started.
 const NOT_STARTED: [i32; 2] = [126, 127];
-/// Processor time after which the kernel stops a child.
-const CPU_SECONDS_MAX: u64 = 24 * 3600;
 
 /// A running child.
 #[derive(Debug)]
@@ -94,18 +93,30 @@ pub(crate) struct ChildProcess {
 }
 
 impl ChildProcess {
-    /// Starts `program` with `args`, and with this many pipes beside its standard output.
+    /// Starts `program` with `args`, and with this many pipes beside its standard output. It can read `inputs` as the
+    /// descriptors after those.
     pub(crate) fn start(
         media: &MediaConfig,
         program: &Path,
         args: &[String],
         pipes: usize,
-        stdin: Stdio,
+        inputs: Vec<OwnedFd>,
         priority: Priority,
+    ) -> std::io::Result<Self> {
+        Self::spawn(Limits::new(media, priority).wrap(program), args, pipes, inputs, Stdio::null())
+    }
+
+    fn spawn(
+        mut command: Command,
+        args: &[impl AsRef<OsStr>],
+        pipes: usize,
+        inputs: Vec<OwnedFd>,
+        stdin: Stdio,
     ) -> std::io::Result<Self> {
         let mut outputs = Vec::new();
         let mut mappings = Vec::new();
-        for child_fd in (FIRST_OUTPUT_FD..).take(pipes) {
+        let mut child_fds = FIRST_OUTPUT_FD..;
+        for child_fd in child_fds.by_ref().take(pipes) {
             let (sender, receiver) = pipe::pipe()?;
             if child_fd == FIRST_OUTPUT_FD {
                 // The kernel refuses this beyond a quota, and the usual size is only slower.
@@ -114,26 +125,16 @@ impl ChildProcess {
             outputs.push(receiver);
             mappings.push(FdMapping { parent_fd: sender.into_blocking_fd()?, child_fd });
         }
+        mappings.extend(
+            child_fds.zip(inputs).map(|(child_fd, parent_fd)| FdMapping { parent_fd, child_fd }),
+        );
 
-        let cpu_seconds = CPU_SECONDS_MAX.min(media.timeout.0.as_secs().saturating_mul(4));
-        let nice = match priority {
-            Priority::Low => "10",
-            Priority::Lowest => "19",
-        };
-        let mut command = Command::new("setpriv");
         command
-            // ends with the daemon, however that ends
-            .args(["--pdeathsig", "KILL", "nice", "-n", nice, "prlimit", "--fsize=0", "--core=0"])
-            .arg(format!("--as={}", media.memory_max.0))
-            .arg(format!("--cpu={cpu_seconds}"))
-            .arg("--")
-            .arg(program)
             .args(args)
             .stdin(stdin)
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
             .process_group(0)
-            .env_clear()
             .env("PATH", std::env::var_os("PATH").unwrap_or_default())
             .envs(
                 DRIVER_VARIABLES
@@ -144,7 +145,7 @@ impl ChildProcess {
             .env("MESA_SHADER_CACHE_DISABLE", "true")
             .env("AV_LOG_FORCE_NOCOLOR", "1");
         // mappings need a `fork`, which is slower
-        if pipes > 0 {
+        if !mappings.is_empty() {
             command.fd_mappings(mappings).map_err(std::io::Error::other)?;
         }
 
@@ -362,12 +363,22 @@ pub(super) const ANSWER_BYTES_MAX: usize = 4 << 20;
 const HOW_TO_REPAIR: &str = "recording or copying was interrupted. A program such as untrunc \
                              can often repair it using an intact file from the same camera";
 
-/// Probes the file at this URL and plans its tracks.
+/// Runs ffprobe on the file at this URL and plans its tracks.
 #[boxed]
 pub(crate) async fn probe(media: &MediaConfig, input: &str) -> Result<MediaPlan, ProcessError> {
     let args = [&common_args(input)[..], &PROBE_ARGS, &[input]].concat();
     let report = output_of(media, &media.ffprobe, &args, input).await.map_err(in_plain_words)?;
-    let mut plan = plan_media(&report).map_err(|why| ProcessError::Failed(why.to_string()))?;
+    plan_by_report(media, input, &report).await
+}
+
+/// Plans the tracks of the file at this URL by what ffprobe has printed of it, or would print.
+#[boxed]
+pub(super) async fn plan_by_report(
+    media: &MediaConfig,
+    input: &str,
+    report: &[u8],
+) -> Result<MediaPlan, ProcessError> {
+    let mut plan = plan_media(report).map_err(|why| ProcessError::Failed(why.to_string()))?;
 
     let recording = recorded::from_tags(&plan.date_tags);
     plan.source.recorded_ms = recording.map(|it| it.at_ms);
@@ -442,7 +453,8 @@ pub async fn output_of(
     args: &[&str],
     source: &str,
 ) -> Result<Vec<u8>, ProcessError> {
-    run_to_end(media, program, args, source, None, ANSWER_BYTES_MAX).await
+    let command = Limits::new(media, Priority::Low).wrap(program);
+    run_to_end(media, command, program, args, source, None, ANSWER_BYTES_MAX).await
 }
 
 /// Runs a program to completion with `input` as its standard input, and returns its standard output.
@@ -452,7 +464,8 @@ pub(crate) async fn output_for_input(
     args: &[&str],
     input: Vec<u8>,
 ) -> Result<Vec<u8>, ProcessError> {
-    run_to_end(media, program, args, "standard input", Some(input), ANSWER_BYTES_MAX).await
+    let command = Limits::new(media, Priority::Low).wrap(program);
+    run_to_end(media, command, program, args, "standard input", Some(input), ANSWER_BYTES_MAX).await
 }
 
 /// Runs `vsd` itself as a confined child with this argument, and returns its output for `input`.
@@ -464,20 +477,23 @@ pub(super) async fn output_of_own_child(
 ) -> Result<Vec<u8>, ProcessError> {
     // This link leads to the running program even after an upgrade has replaced its file.
     let program = PathBuf::from(format!("/proc/{}/exe", std::process::id()));
-    run_to_end(media, &program, &[argument], "standard input", Some(input), output_bytes_max).await
+    let command = Limits::new(media, Priority::Low).pass_to(&program);
+    let args = [argument];
+    run_to_end(media, command, &program, &args, "standard input", Some(input), output_bytes_max)
+        .await
 }
 
 async fn run_to_end(
     media: &MediaConfig,
+    command: Command,
     program: &Path,
     args: &[&str],
     source: &str,
     input: Option<Vec<u8>>,
     output_bytes_max: usize,
 ) -> Result<Vec<u8>, ProcessError> {
-    let args: Vec<_> = args.iter().map(|&arg| arg.to_owned()).collect();
     let stdin = if input.is_some() { Stdio::piped() } else { Stdio::null() };
-    let started = ChildProcess::start(media, program, &args, 0, stdin, Priority::Low);
+    let started = ChildProcess::spawn(command, args, 0, Vec::new(), stdin);
     let mut child =
         started.map_err(|error| ProcessError::NotRunnable(program_missing(program, &error)))?;
 
@@ -552,7 +568,7 @@ mod tests {
             Path::new("sleep"),
             &["60".to_owned()],
             0,
-            Stdio::null(),
+            Vec::new(),
             Priority::Low,
         )
         .expect("started");
@@ -577,15 +593,9 @@ mod tests {
                 format!("ffmpeg -nostdin {common} -f {format} -i /dev/zero -t 0.1 -f null -");
             let args: Vec<_> =
                 ["-c", noise].into_iter().chain(line.split(' ')).map(str::to_owned).collect();
-            let mut child = ChildProcess::start(
-                &media,
-                Path::new("bash"),
-                &args,
-                0,
-                Stdio::null(),
-                Priority::Low,
-            )
-            .expect("started");
+            let mut child =
+                ChildProcess::start(&media, Path::new("bash"), &args, 0, Vec::new(), Priority::Low)
+                    .expect("started");
             child.finish(Path::new("bash"), "/dev/zero", None).await
         };
         assert!(matches!(run("s16le").await, Ok(false)));
@@ -606,7 +616,7 @@ mod tests {
             Path::new("bash"),
             &args,
             0,
-            Stdio::null(),
+            Vec::new(),
             Priority::Low,
         )
         .expect("started");

@@ -1,12 +1,13 @@
 //! Runs ffmpeg and ffprobe for uploads, renditions, thumbnails and `vsctl doctor`.
 //!
 //! `child` confines one process, and `runner` starts ffmpeg with pipes for its input and outputs.
-//! `sample_lister` and `original_cutter` are children of our own. The first spares an ordinary MP4 its
-//! ffmpeg, and the second plans a clip.
+//! `index_reader` and `original_cutter` are children of our own. The first spares an ordinary MP4 its
+//! ffprobe and its ffmpeg, and the second plans a clip.
 
 pub mod child;
+pub mod index_reader;
+mod limits;
 pub(crate) mod loopback;
 pub mod original_cutter;
 mod recorded;
 pub mod runner;
-pub mod sample_lister;

@@ -13,7 +13,7 @@ use vsd_core_media::clip::original::{
     CUT_INDEX_BYTES_MAX, CutError, CutRequest, OriginalCut, cut_original,
 };
 
-use super::child::output_of_own_child;
+use super::{child::output_of_own_child, limits::confine_this_process};
 
 /// The only argument of the child. It is no interface for users.
 pub const CHILD_ARGUMENT: &str = "--internal-cut-original";
@@ -43,8 +43,9 @@ pub(crate) async fn cut_in_child(
 /// The whole work of the child.
 ///
 /// # Errors
-/// When the daemon has closed a pipe, or sent no request.
+/// When it cannot be confined, or the daemon has closed a pipe or sent no request.
 pub fn run_as_child() -> io::Result<()> {
+    confine_this_process()?;
     let mut input = Vec::new();
     io::stdin().read_to_end(&mut input)?;
     let request: CutRequest = codec::decode(&input).map_err(io::Error::other)?;

@@ -1,7 +1,7 @@
 //! Starts ffmpeg on a file or on bytes in memory, and reads its outputs.
 
 use std::{
-    process::Stdio,
+    os::fd::OwnedFd,
     sync::{
         Arc,
         atomic::{AtomicU64, Ordering::Relaxed},
@@ -13,6 +13,7 @@ use futures::{StreamExt, channel::mpsc};
 use tokio::{io::AsyncWriteExt, net::unix::pipe, sync::OnceCell};
 use tokio_stream::StreamMap;
 use tokio_util::io::ReaderStream;
+use vs_client::span::Span;
 use vs_core::error::Failure;
 use vsd_base::{boxed, config::MediaConfig};
 use vsd_core_media::{
@@ -20,24 +21,25 @@ use vsd_core_media::{
     encode::encoder::{Encoder, Priority},
     upload::{
         ffmpeg_args::{Excerpt, FIRST_OUTPUT_FD, FfmpegVersion, pass_args},
-        host::{ProcessError, Program},
-        remux::{table::SampleTable, unusual::Unusual},
+        host::{MediaHost, ProcessError, Program, UploadEvent},
+        ordinary::{IndexFacts, inspect},
         track_plan::{MediaPlan, TrackPlan},
     },
 };
 
 use super::{
     child::{
-        ChildProcess, ChildReadError, ReadDeadline, common_args, ffmpeg_version, probe,
-        program_missing,
+        ChildProcess, ChildReadError, ReadDeadline, common_args, ffmpeg_version, plan_by_report,
+        probe, program_missing,
     },
+    index_reader::read_in_child,
     original_cutter::{CutAnswer, cut_in_child},
-    sample_lister::list_in_child,
 };
 
 /// Read from ffmpeg at a time.
 const READ_BYTES: usize = 256 << 10;
-const STDIN: &str = "pipe:0";
+/// The URL of a pipe, before its descriptor.
+const PIPE: &str = "pipe:";
 
 /// Starts ffmpeg processes, and remembers ffmpeg's version.
 #[derive(Clone, Debug)]
@@ -57,20 +59,48 @@ impl FfmpegRunner {
         Self { media, priority, version: self.version.clone() }
     }
 
-    /// Probes the file at this URL and plans its tracks.
+    /// Runs ffprobe on the file at this URL and plans its tracks.
     #[boxed]
     pub async fn probe(&self, input: &str) -> Result<MediaPlan, ProcessError> {
+        let _span = Span::child("ffprobe");
         probe(&self.media, input).await
     }
 
-    /// Whether our remuxer may take the place of ffmpeg. An owner who has named a program gets that one.
-    pub(crate) fn is_replaceable(&self) -> bool {
-        self.media.ffmpeg == MediaConfig::default().ffmpeg
-    }
+    /// Probes the file of a host, which is at this URL for ffprobe, and lists its samples if it is an MP4 or MOV. An owner
+    /// who has named a program gets that one.
+    pub(crate) async fn probe_host(
+        &self,
+        host: &impl MediaHost,
+        file_bytes: u64,
+        input: &str,
+    ) -> Result<MediaPlan, ProcessError> {
+        let defaults = MediaConfig::default();
+        if self.media.ffmpeg != defaults.ffmpeg {
+            return self.probe(input).await;
+        }
 
-    /// Lists the samples of an MP4, from the content of its `moov` box.
-    pub(crate) async fn list_samples(&self, index: Bytes) -> Result<SampleTable, Unusual> {
-        list_in_child(&self.media, index).await
+        let read = |at, bytes| host.read_file(at, bytes);
+        let inspected = inspect(file_bytes, read, |index| read_in_child(&self.media, index)).await;
+        let IndexFacts { table, report } = match inspected.map_err(ProcessError::NotRunnable)? {
+            Ok(facts) => facts,
+            Err(why) => {
+                host.on_event(UploadEvent::SampleTableDeclined(&why.0));
+                return self.probe(input).await;
+            }
+        };
+
+        let mut plan = match report {
+            Ok(report) if self.media.ffprobe == defaults.ffprobe => {
+                plan_by_report(&self.media, input, report.as_bytes()).await?
+            }
+            Ok(_) => self.probe(input).await?,
+            Err(why) => {
+                tracing::debug!(%why, "ffprobe reads the file");
+                self.probe(input).await?
+            }
+        };
+        plan.samples = Some(Arc::new(table));
+        Ok(plan)
     }
 
     /// Plans the cut of an MP4 or MOV.
@@ -86,7 +116,7 @@ impl FfmpegRunner {
         tracks: &[TrackPlan],
     ) -> Result<Ffmpeg, Failure> {
         let args = pass_args(input, plan, tracks, self.version().await?);
-        self.run(args, tracks.len(), input, Stdio::null()).await
+        self.run(args, tracks.len(), input, Vec::new()).await
     }
 
     /// Starts ffmpeg, which writes an excerpt of the file at this URL.
@@ -96,34 +126,37 @@ impl FfmpegRunner {
         excerpt: Excerpt<'_>,
     ) -> Result<Ffmpeg, Failure> {
         let args = excerpt.args(input, self.version().await?);
-        self.run(args, 1, input, Stdio::null()).await
+        self.run(args, 1, input, Vec::new()).await
     }
 
-    /// Starts ffmpeg, which reads `input` from a pipe, and has an output for each of `output_args`.
+    /// Starts ffmpeg, which reads each input from a pipe with its arguments, and has an output for each of `output_args`.
     pub(crate) async fn start_piped(
         &self,
-        input_args: &str,
-        mut input: mpsc::Receiver<Bytes>,
+        inputs: Vec<(&str, mpsc::Receiver<Bytes>)>,
         output_args: &[&str],
     ) -> Result<Ffmpeg, Failure> {
-        let piped =
-            pipe::pipe().and_then(|(sender, receiver)| Ok((sender, receiver.into_blocking_fd()?)));
-        let (mut sender, stdin) =
-            piped.map_err(|error| program_missing(&self.media.ffmpeg, &error))?;
+        let mut fds = FIRST_OUTPUT_FD..;
+        let outputs = output_args.iter().zip(fds.by_ref());
+        let outputs = String::from_iter(
+            outputs.map(|(args, fd)| format!(" -map_metadata -1 {args} {PIPE}{fd}")),
+        );
 
-        // The task ends with the input or with the process.
-        tokio::spawn(async move {
-            while let Some(bytes) = input.next().await
-                && sender.write_all(&bytes).await.is_ok()
-            {}
-        });
-
-        let mut line = format!("{input_args} -i {STDIN}");
-        for (fd, args) in (FIRST_OUTPUT_FD..).zip(output_args) {
-            line += &format!(" -map_metadata -1 {args} pipe:{fd}");
+        let mut line = String::new();
+        let mut pipes = Vec::new();
+        let mut source = String::new();
+        for ((args, bytes), fd) in inputs.into_iter().zip(fds) {
+            // The limits on formats and protocols hold for one input.
+            if !pipes.is_empty() {
+                line += &common_args(PIPE).join(" ");
+            }
+            source = format!("{PIPE}{fd}");
+            line += &format!(" {args} -i {source} ");
+            pipes
+                .push(pipe_of(bytes).map_err(|error| program_missing(&self.media.ffmpeg, &error))?);
         }
-        let args = line.split_whitespace().map(str::to_owned).collect();
-        self.run(args, output_args.len(), STDIN, stdin.into()).await
+
+        let args = (line + &outputs).split_whitespace().map(str::to_owned).collect();
+        self.run(args, output_args.len(), &source, pipes).await
     }
 
     /// Starts ffmpeg with `args` after the common arguments, and with `outputs` pipes to read from.
@@ -132,7 +165,7 @@ impl FfmpegRunner {
         args: Vec<String>,
         outputs: usize,
         source: &str,
-        stdin: Stdio,
+        inputs: Vec<OwnedFd>,
     ) -> Result<Ffmpeg, Failure> {
         let media = &self.media;
         let version = self.version().await?;
@@ -144,7 +177,7 @@ impl FfmpegRunner {
             .chain(args)
             .collect();
         let started =
-            ChildProcess::start(media, &media.ffmpeg, &args, outputs, stdin, self.priority);
+            ChildProcess::start(media, &media.ffmpeg, &args, outputs, inputs, self.priority);
         let mut child = started.map_err(|error| program_missing(&media.ffmpeg, &error))?;
 
         let outputs = child
@@ -165,6 +198,19 @@ impl FfmpegRunner {
     }
 }
 
+/// Returns the end of a pipe from which a child reads these bytes.
+fn pipe_of(mut input: mpsc::Receiver<Bytes>) -> std::io::Result<OwnedFd> {
+    let (mut sender, receiver) = pipe::pipe()?;
+
+    // The task ends with the input or with the process.
+    tokio::spawn(async move {
+        while let Some(bytes) = input.next().await
+            && sender.write_all(&bytes).await.is_ok()
+        {}
+    });
+    receiver.into_blocking_fd()
+}
+
 impl Encoder for FfmpegRunner {
     type Process = Ffmpeg;
 
@@ -178,7 +224,7 @@ impl Encoder for FfmpegRunner {
         input: mpsc::Receiver<Bytes>,
         output_args: &str,
     ) -> Result<Ffmpeg, Failure> {
-        self.start_piped(input_args, input, &[output_args]).await
+        self.start_piped(vec![(input_args, input)], &[output_args]).await
     }
 }
 

@@ -6,7 +6,6 @@ use std::sync::atomic::Ordering::Relaxed;
 use bytes::Bytes;
 use tokio::sync::{OnceCell, OwnedSemaphorePermit};
 use tokio_util::sync::CancellationToken;
-use vs_client::span::Span;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,
@@ -18,7 +17,6 @@ use vsd_core_media::upload::{
     ffmpeg_args::Excerpt,
     head_start::HeadStart,
     host::{MediaHost, ProcessError, ProcessingStage, TrackHost, UploadEvent},
-    remux::{table::SampleTable, unusual::Unusual},
     sidecar::Sidecar,
     track_plan::{MediaPlan, TrackPlan},
     upload_host::{Sharing, UploadHost},
@@ -68,6 +66,13 @@ impl DaemonUploadHost {
         };
         let opened = self.input.get_or_try_init(open).await;
         Ok(opened.map_err(|error| spool::spool_error(&error))?.url())
+    }
+
+    fn file_bytes(&self) -> Result<u64, Failure> {
+        match &self.arriving {
+            Some(file) => Ok(file.bytes),
+            None => self.uploader.spool().length(self.upload).map_err(|it| spool::spool_error(&it)),
+        }
     }
 
     /// ffmpeg does not count as stalled while it waits for a slow client.
@@ -197,17 +202,9 @@ impl MediaHost for DaemonUploadHost {
     }
 
     async fn probe(&self) -> Result<MediaPlan, ProcessError> {
-        let _span = Span::child("ffprobe");
         let input = self.input().await.map_err(ProcessError::NotRunnable)?;
-        self.uploader.inner.ffmpeg.probe(input).await
-    }
-
-    fn lists_samples(&self) -> bool {
-        self.uploader.inner.ffmpeg.is_replaceable()
-    }
-
-    async fn list_samples(&self, index: Bytes) -> Result<SampleTable, Unusual> {
-        self.uploader.inner.ffmpeg.list_samples(index).await
+        let bytes = self.file_bytes().map_err(ProcessError::NotRunnable)?;
+        self.uploader.inner.ffmpeg.probe_host(self, bytes, input).await
     }
 
     async fn start_process(

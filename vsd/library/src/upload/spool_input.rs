@@ -27,7 +27,7 @@ impl SpoolInput {
             return Ok(Self::Plain { url: format!("file:{}", spool.path(upload).display()) });
         }
 
-        let length = std::fs::metadata(spool.path(upload))?.len();
+        let length = spool.length(upload)?;
         let spool = spool.clone();
         let read_at = move |at, bytes| {
             let spool = spool.clone();

@@ -8,4 +8,5 @@ pub mod colour_matrix;
 pub mod dated_frames;
 pub mod nal;
 pub mod picture_size;
+pub(crate) mod sequence_header;
 pub mod video;

@@ -8,14 +8,35 @@ const CHROMA_420: u32 = 1;
 const CHROMA_422: u32 = 2;
 const CHROMA_444: u32 = 3;
 
+/// How the colours of a picture are sampled.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PixelLayout {
+    Yuv420,
+    Yuv420With10Bits,
+    Other,
+}
+
+impl PixelLayout {
+    /// Reads the bit depths of luma and chroma, which are counted from 8.
+    pub(super) fn read_depths(bits: &mut Bits<'_>, chroma: u32) -> Option<Self> {
+        Some(match (chroma, bits.golomb()?, bits.golomb()?) {
+            (CHROMA_420, 0, 0) => Self::Yuv420,
+            (CHROMA_420, 2, 2) => Self::Yuv420With10Bits,
+            _ => Self::Other,
+        })
+    }
+}
+
 pub(crate) struct H264Picture {
     pub(crate) size: (u32, u32),
+    pub(super) layout: PixelLayout,
     /// Whether a frame may consist of two fields.
     pub(crate) is_interlaced: bool,
 }
 
 pub(super) struct HevcPicture {
-    size: (u32, u32),
+    pub(super) size: (u32, u32),
+    pub(super) chroma: u32,
     /// The temporal layers above the first.
     pub(super) sublayers: u32,
 }
@@ -32,9 +53,10 @@ pub(super) fn read_h264(bits: &mut Bits<'_>) -> Option<H264Picture> {
     bits.golomb()?; // id
 
     let mut chroma = CHROMA_420;
+    let mut layout = PixelLayout::Yuv420;
     if !H264_PLAIN_PROFILES.contains(&profile) {
         chroma = read_chroma(bits)?;
-        bits.skip_golombs(2)?; // bit depths
+        layout = PixelLayout::read_depths(bits, chroma)?;
         bits.skip(1); // lossless
         if bits.flag()? {
             skip_scaling_lists(bits, if chroma == CHROMA_444 { 12 } else { 8 })?;
@@ -55,6 +77,7 @@ pub(super) fn read_h264(bits: &mut Bits<'_>) -> Option<H264Picture> {
     let (width, field_height) = cropped(bits, chroma, coded)?;
     Some(H264Picture {
         size: (width, field_height.checked_mul(fields)?),
+        layout,
         is_interlaced: fields == 2,
     })
 }
@@ -117,7 +140,7 @@ pub(super) fn read_hevc(bits: &mut Bits<'_>) -> Option<HevcPicture> {
     bits.golomb()?; // id
     let chroma = read_chroma(bits)?;
     let coded = (bits.golomb()?, bits.golomb()?);
-    Some(HevcPicture { size: cropped(bits, chroma, coded)?, sublayers })
+    Some(HevcPicture { size: cropped(bits, chroma, coded)?, chroma, sublayers })
 }
 
 fn read_chroma(bits: &mut Bits<'_>) -> Option<u32> {

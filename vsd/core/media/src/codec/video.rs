@@ -69,11 +69,11 @@ pub fn self_contained(format: &VideoFormat, keyframe: Bytes) -> Bytes {
     nal::join_with_lengths(delimiter.into_iter().chain(sets).chain(units))
 }
 
-pub(super) fn first_sps(codec: VideoCodec, config: &[u8]) -> Option<&[u8]> {
+pub(crate) fn first_sps(codec: VideoCodec, config: &[u8]) -> Option<&[u8]> {
     parameter_sets(codec, config)?.into_iter().find(|unit| is_sps(codec, unit))
 }
 
-fn is_sps(codec: VideoCodec, unit: &[u8]) -> bool {
+pub(crate) fn is_sps(codec: VideoCodec, unit: &[u8]) -> bool {
     match codec {
         VideoCodec::H264 => nal::h264_type(unit) == nal::H264_SPS,
         VideoCodec::Hevc => nal::hevc_type(unit) == HEVC_SPS,

@@ -58,8 +58,6 @@ pub(crate) struct Conversion {
     pub(crate) media: MediaPlan,
     /// The tracks of each pass that is left. The last one is next.
     passes: Vec<Vec<TrackPlan>>,
-    /// Our remuxer has failed on the file, so ffmpeg runs all passes.
-    is_unusual: bool,
     restarts: u32,
     was_killed: bool,
     /// Why no track is made, after ffmpeg was killed twice.
@@ -84,7 +82,6 @@ impl Conversion {
         Self {
             passes: if tracks.is_empty() { Vec::new() } else { vec![tracks] },
             media,
-            is_unusual: false,
             restarts: 0,
             was_killed: false,
             abandoned: None,
@@ -139,7 +136,7 @@ impl Conversion {
                 continue;
             }
 
-            let maker = self.maker_of(host, &tracks);
+            let maker = self.maker_of(&tracks);
 
             // `next` are the passes that take the place of this one.
             let next = match run_pass(writer, maker, &self.media, &tracks, file_bytes).await {
@@ -206,8 +203,8 @@ impl Conversion {
         Ok(())
     }
 
-    fn maker_of(&self, host: &impl MediaHost, tracks: &[TrackPlan]) -> TrackMaker {
-        if host.lists_samples() && !self.is_unusual && may_be_ordinary(&self.media, tracks) {
+    fn maker_of(&self, tracks: &[TrackPlan]) -> TrackMaker {
+        if self.media.samples.is_some() && may_be_ordinary(&self.media, tracks) {
             TrackMaker::Remuxer
         } else {
             TrackMaker::Ffmpeg
@@ -238,7 +235,7 @@ impl Conversion {
 
     fn leave_to_ffmpeg(&mut self, host: &impl MediaHost, why: &str) {
         host.on_event(UploadEvent::SampleTableDeclined(why));
-        self.is_unusual = true;
+        self.media.samples = None;
     }
 
     fn on_killed(&mut self, why: String) -> Result<(), Interruption> {

@@ -5,7 +5,7 @@
 use std::pin::pin;
 
 use bytes::Bytes;
-use futures::future::{Either, ready, select};
+use futures::future::{Either, select};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{Ballot, VideoId},
@@ -16,7 +16,6 @@ use vsd_core_cluster::{cluster::NodeHost, derive::error::NotDerived};
 
 use super::{
     ffmpeg_args::Excerpt,
-    remux::{table::SampleTable, unusual::Unusual},
     track_plan::{ConversionMode, MediaPlan, TrackPlan},
 };
 
@@ -55,24 +54,11 @@ pub trait MediaHost: TrackHost {
         bytes: usize,
     ) -> impl Future<Output = Result<Bytes, Failure>> + Send;
 
-    /// Runs ffprobe on the file and plans its tracks.
+    /// Probes the file and plans its tracks.
     ///
     /// # Errors
     /// When ffprobe fails or finds nothing playable.
     fn probe(&self) -> impl Future<Output = Result<MediaPlan, ProcessError>> + Send;
-
-    /// Whether [`Self::list_samples`] may spare a pass its ffmpeg.
-    fn lists_samples(&self) -> bool {
-        false
-    }
-
-    /// Parses the content of the file's `moov` box in a confined child.
-    ///
-    /// # Errors
-    /// When the file is unusual, or the child fails.
-    fn list_samples(&self, _: Bytes) -> impl Future<Output = Result<SampleTable, Unusual>> + Send {
-        ready(Err("this host lists no samples".into()))
-    }
 
     /// Starts ffmpeg, which converts the file to these tracks of its plan.
     ///

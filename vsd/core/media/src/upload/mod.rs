@@ -18,6 +18,7 @@ pub mod host;
 pub mod index;
 pub mod lease;
 mod naming;
+pub mod ordinary;
 pub(crate) mod original;
 
 mod pack;

@@ -126,7 +126,7 @@ pub(crate) async fn run_pass<W: MediaHost>(
                 started.map(Either::Left).map_err(PassError::Interrupted)
             }
             TrackMaker::Remuxer => {
-                let started = RemuxProgram::start(host, media, tracks, file_bytes).await;
+                let started = RemuxProgram::start(host, media, tracks, file_bytes);
                 started.map(Either::Right).map_err(PassError::Process)
             }
         }

@@ -17,6 +17,18 @@ const TRANSFERS: &[(&str, u16)] = &[
 ];
 const MATRICES: &[(&str, u16)] = &[("bt709", 1), ("bt470bg", 5), ("smpte170m", 6), ("bt2020nc", 9)];
 
+/// Returns ffprobe's names for the code points of the primaries, the transfer and the matrix, or `None` if one is rare.
+pub(super) fn colour_names(code_points: [u16; 3]) -> Option<[&'static str; 3]> {
+    const UNSPECIFIED: u16 = 2;
+    let name = |table: &[(&'static str, u16)], code_point| match code_point {
+        UNSPECIFIED => Some("unknown"),
+        _ => table.iter().find(|(_, known)| *known == code_point).map(|(name, _)| *name),
+    };
+
+    let [primaries, transfer, matrix] = code_points;
+    Some([name(PRIMARIES, primaries)?, name(TRANSFERS, transfer)?, name(MATRICES, matrix)?])
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct PixelTags {
     pub(crate) are_square: bool,

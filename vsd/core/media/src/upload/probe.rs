@@ -25,6 +25,18 @@ pub(super) const IMAGE_CODECS: &[&str] = &["mjpeg", "png"];
 /// Tags with the time of the recording. Apple's is first, because it outlasts editing and export.
 /// The last two are those of MXF and AVI.
 const DATE_TAGS: [&str; 4] = [DATE_TAG, "creation_time", "modification_date", "date"];
+const MAKE_TAGS: [&str; 3] = [MAKE_TAG, "com.android.manufacturer", "make"];
+const MODEL_TAGS: [&str; 3] = [MODEL_TAG, "com.android.model", "model"];
+const PLACE_TAGS: [&str; 2] = [PLACE_TAG, "location"];
+const UTC_OFFSET_TAG: &str = "com.samsung.android.utc_offset";
+const TIMECODE_TAG: &str = "timecode";
+
+/// Whether a plan depends on the tag of a file with this name.
+pub(super) fn is_used_tag(name: &str) -> bool {
+    let used =
+        [&DATE_TAGS[..], &MAKE_TAGS, &MODEL_TAGS, &PLACE_TAGS, &[UTC_OFFSET_TAG, TIMECODE_TAG]];
+    used.into_iter().flatten().any(|used| used.eq_ignore_ascii_case(name))
+}
 
 #[derive(Debug, Deserialize)]
 pub(super) struct Probe {
@@ -160,12 +172,12 @@ impl Probe {
             self.streams.iter().map(|stream| &stream.tags).chain([&self.format.tags]);
 
         Camera {
-            make: tag(&[MAKE_TAG, "com.android.manufacturer", "make"]),
-            model: tag(&[MODEL_TAG, "com.android.model", "model"]),
-            place: tag(&[PLACE_TAG, "location"]),
-            utc_offset: tag(&["com.samsung.android.utc_offset"]),
+            make: tag(&MAKE_TAGS),
+            model: tag(&MODEL_TAGS),
+            place: tag(&PLACE_TAGS),
+            utc_offset: tag(&[UTC_OFFSET_TAG]),
             writes_local_time: ["GoPro", "Ambarella"].iter().any(|maker| handler.contains(maker)),
-            has_timecode: all_tags.any(|tags| tags.get("timecode").is_some()),
+            has_timecode: all_tags.any(|tags| tags.get(TIMECODE_TAG).is_some()),
             dated_frames: video
                 .and_then(|stream| DatedFrames::of(&stream.codec_name, &stream.codec_tag_string)),
         }

@@ -5,11 +5,9 @@ use std::{collections::VecDeque, ops::Range};
 use bytes::Bytes;
 
 use super::{
-    host::find_moov,
     host::{MediaHost, ProcessError, Program},
     remux::{
         remuxer::{Remuxer, TrackBytes},
-        table::INDEX_BYTES_MAX,
         timeline::plan_timelines,
         unusual::Unusual,
     },
@@ -32,20 +30,14 @@ impl From<Unusual> for ProcessError {
 }
 
 impl<'a, W: MediaHost> RemuxProgram<'a, W> {
-    pub(super) async fn start(
+    pub(super) fn start(
         host: &'a W,
         media: &MediaPlan,
         tracks: &[TrackPlan],
         file_bytes: u64,
     ) -> Result<Self, ProcessError> {
-        let found = find_moov(host, file_bytes).await.map_err(ProcessError::NotRunnable)?;
-        let Some(range) = found.filter(|range| range.end - range.start <= INDEX_BYTES_MAX as u64)
-        else {
-            return Err(Unusual::from("its index is missing or too long").into());
-        };
-
-        let table = host.list_samples(read(host, range).await?).await?;
-        let remuxer = Remuxer::new(plan_timelines(&table, media, tracks, file_bytes)?);
+        let table = media.samples.as_ref().ok_or(Unusual::from("its samples are not listed"))?;
+        let remuxer = Remuxer::new(plan_timelines(table, media, tracks, file_bytes)?);
         Ok(Self { host, remuxer, ready: VecDeque::new() })
     }
 }

@@ -23,6 +23,7 @@ use super::{
     audio_mix::AudioMix,
     pixel_tags::PixelTags,
     probe::{IMAGE_CODECS, Probe, Stream, duration_us, fps_milli},
+    remux::table::SampleTable,
     trim::{joiner::Trim, opening::SourceCoding},
 };
 use crate::codec::camera::Camera;
@@ -113,6 +114,8 @@ pub struct MediaPlan {
     /// knows no time zones.
     pub date_tags: Vec<String>,
     pub camera: Camera,
+    /// The samples of an MP4 or MOV, from which our remuxer can make tracks without ffmpeg.
+    pub samples: Option<Arc<SampleTable>>,
 }
 
 impl MediaPlan {
@@ -315,6 +318,7 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
         is_cut_in_packet: false,
         date_tags: probe.date_tags(),
         camera: probe.camera(),
+        samples: None,
     })
 }
 

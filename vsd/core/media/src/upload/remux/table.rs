@@ -3,6 +3,7 @@
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
+use vsd_core_state::stream_format::VideoCodec;
 
 /// The longest `moov` box that is read.
 pub const INDEX_BYTES_MAX: usize = 8 << 20;
@@ -50,6 +51,12 @@ pub struct VideoCoding {
     pub hdr_boxes: Bytes,
 }
 
+impl VideoCoding {
+    pub(in crate::upload) fn codec(&self) -> VideoCodec {
+        if self.is_hevc { VideoCodec::Hevc } else { VideoCodec::H264 }
+    }
+}
+
 /// An edit list that shows one range of a track, after a delay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Edit {
@@ -88,7 +95,7 @@ impl From<Sample> for SampleRow {
 
 impl Sample {
     /// The position in the file behind its last byte.
-    pub(super) fn end(&self) -> u64 {
+    pub(in crate::upload) fn end(&self) -> u64 {
         self.offset.saturating_add(self.bytes.into())
     }
 }
