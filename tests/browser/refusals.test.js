@@ -46,6 +46,28 @@ scenario('uploads shrink on 413, stop on 400 and wait on 401, and stay private',
   assert.equal(JSON.parse(await node.vsctl('show', '-o', 'json', 'later')).private, true);
 }));
 
+scenario('four files are under way while one is held up, and all become videos in their order', {}, (t) => visit({}, async (page) => {
+  const node = await Node.create();
+  const clip = await clock('clip.mp4', 2);
+  const names = ['a', 'b', 'c', 'd', 'e', 'f'];
+  let isHeld = true;
+  const url = await startProxy(t, node.url, ({ url }) => (isHeld && url.endsWith('/finish') ? { status: 503 } : undefined));
+  const listed = async (...args) => JSON.parse(await node.vsctl(...args, '-o', 'json')).items;
+
+  await page.goto(`${url}/upload`);
+  await chooseFiles(page.getByLabel('Choose videos'), ...names.map((name) => copyVideo(clip, `${name}.mp4`)));
+  await page.getByText('6 videos to upload').waitFor();
+  await page.getByRole('button', { name: 'Upload' }).click();
+  const row = (name) => page.locator('#transfers li', { hasText: `${name}.mp4` });
+  await row('d').getByText('Waiting for the files before it').waitFor();
+  assert.equal((await listed('session', 'ls')).length, 4);
+
+  await row('c').getByRole('button', { name: 'Cancel' }).click();
+  isHeld = false;
+  await page.getByText('5 of 6 videos ready').waitFor();
+  assert.deepEqual((await listed('ls')).map((video) => video.title), ['f', 'e', 'd', 'b', 'a']);
+}));
+
 scenario('only a video that this browser cannot decode gets a note', {}, () => visit({}, async (page) => {
   const node = await Node.create(undefined, 'node.roles=metadata,storage,uploader,gateway');
   const picture = '-f lavfi -i testsrc2=s=64x64:r=2:d=60 -preset ultrafast';

@@ -4,13 +4,13 @@ use std::fs;
 
 use vs_tests::{
     Node,
-    media::{Clip, ffmpeg::ffmpeg, repeated_numbered},
+    media::{Clip, ffmpeg::ffmpeg, numbered, repeated_numbered},
     sha256,
     storage::{await_disk_report, is_derived},
     wait::wait_for,
 };
 
-use super::requests::{tus_append, tus_create};
+use super::requests::{await_video, expect, get, parsed, tus_append, tus_create};
 
 /// More than the tracks need to begin, and less than the file has.
 const SENT_FIRST_BYTES: usize = 50 << 20;
@@ -53,4 +53,31 @@ fn an_mp4_with_its_index_at_the_end_gets_a_head_start_from_vsctl() {
     assert_eq!(node.metrics()["vsd_upload_head_starts_total"], 1.0);
     assert_eq!(tools.download(&video.id, &node.work_dir().join("copy")), sha256(&mp4));
     node.await_clean();
+}
+
+#[test]
+fn a_short_file_gets_a_head_start_by_its_tail_unless_that_is_wrong() {
+    let node = Node::start(&["node.roles=metadata,storage,uploader,gateway"]);
+    await_disk_report(&node);
+
+    for (number, is_true) in [(1, true), (2, false)] {
+        let file = fs::read(numbered(Clip::Short, number, &node.work_dir())).expect("readable");
+        let last = file.len() - 1;
+        let mut tail = file[file.len() / 2..].to_vec();
+        *tail.last_mut().expect("it has bytes") ^= u8::from(!is_true);
+
+        let upload = tus_create(&node, file.len(), &[("filename", &format!("{number}.mp4"))]);
+        let stored_before = node.metrics()["vsd_chunk_bytes"];
+        expect(204, &node, "POST", &format!("{upload}/tail"), &[], &tail);
+        tus_append(204, &node, &upload, 0, &[], &file[..last]);
+        node.await_metric("vsd_chunk_bytes", |bytes| bytes > stored_before);
+
+        let waiting = format!("{upload}?wait=true");
+        assert_eq!(parsed(&get(&node, &waiting))["state"], "receiving");
+        tus_append(204, &node, &upload, last, &[], &file[last..]);
+        assert_eq!(parsed(&get(&node, &waiting))["stored"], true);
+
+        await_video(&node, &upload, &file);
+        assert_eq!(node.metrics()["vsd_upload_head_starts_total"], 1.0);
+    }
 }

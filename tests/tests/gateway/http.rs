@@ -132,6 +132,7 @@ pub(super) fn routes(api: &Value) -> Vec<(String, &str, &Value)> {
 fn sample_body(node: &Node, method: &str, path: &str) -> Option<Vec<u8>> {
     let json = match (method, path) {
         (_, "/folders/viewers" | "/videos/{id}/viewers" | "/uploads/{id}/finish") => return None,
+        (_, "/uploads/{id}/tail") => return None,
         ("POST", "/videos/{id}/exposures") => r#"{"ids":[]}"#,
         // These need a publisher, and answer like the other routes of a stream.
         (_, "/streams/{id}/break" | "/streams/{id}/resume") => return None,

@@ -10,7 +10,6 @@ use std::{
         Arc,
         atomic::{AtomicUsize, Ordering::Relaxed},
     },
-    time::Duration,
 };
 
 use axum::{
@@ -39,7 +38,7 @@ use vsd_library::upload::handle::UploadHandle;
 
 use crate::{
     state::Shared,
-    uploads::{begin_request, url_of},
+    uploads::{WAIT_MAX, begin_request, url_of},
 };
 
 /// The names of the form's text fields. Any other name is refused: a mistyped `private` must not
@@ -59,8 +58,6 @@ const TEXT_FIELDS: [&str; 10] = [
 const FIELD_BYTES_MAX: usize = 64 << 10;
 /// The most that the parser of a form may hold. It holds all that it has not understood.
 const HELD_BYTES_MAX: usize = 16 * APPEND_BYTES_MAX;
-/// How long the response waits for the video. Many clients give up after 30 s, and proxies after 60.
-const OUTCOME_WAIT_MAX: Duration = Duration::from_secs(25);
 
 /// The bytes of a file, for the OpenAPI file.
 pub(crate) struct FileBytes;
@@ -123,7 +120,7 @@ pub(crate) async fn upload(
         return Ok(Redirect::to(&format!("/upload?id={}", upload.session.upload)).into_response());
     }
 
-    upload.await_outcome(OUTCOME_WAIT_MAX).await;
+    upload.await_outcome(WAIT_MAX).await;
     let session = response::json(&SessionRow::new(&upload.session));
     let location = [(header::LOCATION, url_of(&upload.session))];
     Ok((status_of(&upload.session), location, session).into_response())

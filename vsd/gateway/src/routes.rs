@@ -361,6 +361,7 @@ fn upload_routes() -> Routes {
             .gives_json::<Page<ChangedDateRow>>(),
         Route::new("GET /uploads/{id}", UPLOAD, uploads::get)
             .summary("Get the status of an upload, by its id or that of its video")
+            .query::<uploads::StatusParams>()
             .gives_json::<SessionRow>(),
         Route::new("POST /api/segments", Need::Nothing, aliases::refuse_lone_segment)
             .summary("Always refused: upload a whole video instead")
@@ -381,6 +382,10 @@ fn upload_routes() -> Routes {
             .headers(&[tus::RESUMABLE, tus::OFFSET, tus::CHECKSUM])
             .takes::<form::FileBytes>(tus::BYTES_TYPE)
             .answers(StatusCode::NO_CONTENT, "Upload-Offset is the number of bytes stored"),
+        Route::new("POST /uploads/{id}/tail", UPLOAD, uploads::send_tail)
+            .summary("Send the end of the file first, so that processing starts while it arrives")
+            .takes::<form::FileBytes>("application/octet-stream")
+            .answers(StatusCode::NO_CONTENT, "The bytes still have to be sent in their place"),
         Route::new("POST /uploads/{id}/finish", UPLOAD, sidecars::finish_upload)
             .summary("Send the final bytes with subtitles and a poster, instead of the last PATCH")
             .takes::<sidecars::SidecarForm>("multipart/form-data")

@@ -100,8 +100,13 @@ pub(crate) async fn create(State(gateway): Shared, call: Call, headers: HeaderMa
     }
 
     let metadata = header_text(&headers, METADATA.name).unwrap_or("");
-    let described = begin_request(&parse_metadata(metadata)?)?;
-    let request = v1::BeginRequest { size, tus_metadata: metadata.to_owned(), ..described };
+    let fields = parse_metadata(metadata)?;
+    let request = v1::BeginRequest {
+        size,
+        tus_metadata: metadata.to_owned(),
+        in_advance: fields.get("in_advance").is_some_and(|value| value == "true"),
+        ..begin_request(&fields)?
+    };
 
     let upload = gateway.uploader().begin_handle(&call, request).await?;
     Ok((StatusCode::CREATED, [(header::LOCATION, url_of(&upload.session))]).into_response())

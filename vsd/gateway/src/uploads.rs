@@ -1,9 +1,11 @@
 //! What the two ways to upload over HTTP share, which are the form and tus.
 
-use std::collections::HashMap;
+use std::{collections::HashMap, time::Duration};
 
-use axum::extract::State;
-use vs_core::{error::Failure, id::UploadId};
+use axum::{body::Body, extract::State, http::StatusCode, response::IntoResponse};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use vs_core::{error::Failure, id::UploadId, limit::TAIL_BYTES_MAX};
 use vs_json::video::SessionRow;
 use vs_library::{
     folder::{FOLDER_TAG, FolderPath},
@@ -14,12 +16,22 @@ use vsd_base::{
     call::Call,
     http::{
         problem::{Reply, invalid},
-        request::InPath,
+        request::{InPath, Params},
         response::json,
     },
 };
 
 use crate::state::Shared;
+
+/// How long a response waits for a video. Many clients give up after 30 s, and proxies after 60.
+pub(crate) const WAIT_MAX: Duration = Duration::from_secs(25);
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct StatusParams {
+    /// Wait up to 25 seconds until a file that has arrived is stored, or has failed.
+    wait: bool,
+}
 
 /// The request that begins an upload. `fields` are those of the form, or the metadata of tus.
 pub(crate) fn begin_request(fields: &HashMap<String, String>) -> Result<v1::BeginRequest, Failure> {
@@ -79,7 +91,32 @@ pub(crate) fn url_of(session: &v1::Session) -> String {
     format!("/uploads/{}", session.upload)
 }
 
-pub(crate) async fn get(State(gateway): Shared, call: Call, InPath(id): InPath) -> Reply {
-    let session = gateway.uploader().describe_upload_or_its_video(&call, &id).await?;
+pub(crate) async fn get(
+    State(gateway): Shared,
+    call: Call,
+    InPath(id): InPath,
+    Params(params): Params<StatusParams>,
+) -> Reply {
+    let uploader = gateway.uploader();
+    let mut session = uploader.describe_upload_or_its_video(&call, &id).await?;
+    if params.wait {
+        session = uploader.await_stored(&call, session, WAIT_MAX).await?;
+    }
     Ok(json(&SessionRow::new(&session)))
+}
+
+pub(crate) async fn send_tail(
+    State(gateway): Shared,
+    call: Call,
+    InPath(id): InPath,
+    body: Body,
+) -> Reply {
+    let upload = gateway.uploader().open_handle(&call, &id).await?;
+    let tail = axum::body::to_bytes(body, TAIL_BYTES_MAX).await.map_err(|error| {
+        invalid(format!("cannot read the tail (maximum {} MiB)", TAIL_BYTES_MAX >> 20))
+            .because(error)
+    })?;
+
+    upload.send_tail(tail).await?;
+    Ok(StatusCode::NO_CONTENT.into_response())
 }

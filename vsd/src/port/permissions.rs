@@ -18,17 +18,19 @@ pub(super) const ROUTES_OF_STRANGERS: [&str; 4] =
 pub(super) const ROUTES_OF_REMOVED_NODES: [&str; 4] =
     ["GET /livez", "GET /metrics", "/vs.v1.Fault/DescribeFaults", "/vs.v1.Fault/SetFaults"];
 /// The routes that count against the limits of uploads at a time.
-pub(super) const UPLOADS: [&str; 6] = [
+pub(super) const UPLOADS: [&str; 7] = [
     DAV_PUT,
     "/vs.v1.Upload/Append",
     "PATCH /uploads/*",
     "POST /upload",
     "POST /uploads/*/finish",
+    "POST /uploads/*/tail",
     "POST /videos/*/tracks",
 ];
 /// The routes that wait by their nature, as uploads do, so that their durations say nothing about
 /// the node.
-pub(super) const LONG: [&str; 11] = [
+pub(super) const LONG: [&str; 12] = [
+    "GET /uploads/*",
     "/vs.v1.Files/CheckFiles",
     "/vs.v1.Clips/MakeClip",
     "POST /videos/*/clips",

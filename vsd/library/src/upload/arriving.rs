@@ -77,10 +77,22 @@ impl ArrivingFile {
             None if at > *self.written.borrow() + AHEAD_BYTES_MAX => {
                 return Err(given_up("its container needs the end of the file first"));
             }
-            None => self.read_when_written(at, bytes).await?,
+            None => self.read_up_to_tail(at, bytes).await?,
         };
         self.bytes_read.fetch_add(read.len() as u64, Relaxed);
         Ok(read)
+    }
+
+    /// Takes the end of a range from the tail, since the client may hold back the last bytes of the file.
+    async fn read_up_to_tail(&self, at: u64, bytes: usize) -> Result<Bytes, Failure> {
+        let end = at + bytes as u64;
+        match self.tail.as_ref().and_then(|tail| tail.until(end)) {
+            Some(known) if known.len() < bytes => {
+                let front = self.read_when_written(at, bytes - known.len()).await?;
+                Ok([front, known].concat().into())
+            }
+            _ => self.read_when_written(at, bytes).await,
+        }
     }
 
     async fn read_when_written(&self, at: u64, bytes: usize) -> Result<Bytes, Failure> {
@@ -122,6 +134,13 @@ mod tests {
             bytes_read: Arc::default(),
             given_up: CancellationToken::new(),
         }
+    }
+
+    #[tokio::test]
+    async fn a_read_into_the_tail_does_not_wait_for_the_last_byte() {
+        let scratch = tempfile::tempdir().expect("a scratch folder");
+        let file = ArrivingFile { written: watch::channel(9).1, ..arrived(scratch.path(), "789") };
+        assert_eq!(file.read(5, 5).await.expect("all of it is known"), "56789");
     }
 
     #[tokio::test]

@@ -5,7 +5,8 @@
 use std::{pin::pin, time::Duration};
 
 use bytes::{Bytes, BytesMut};
-use futures::{SinkExt, Stream, StreamExt, channel::mpsc, future::try_join};
+use futures::{SinkExt, Stream, StreamExt, channel::mpsc, future::try_join, stream};
+use tokio::time::timeout;
 use vs_client::{
     connect::{Client, channel::call as call_node},
     span::Span,
@@ -33,7 +34,8 @@ use super::{
 const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// After a restart the spool is read again for its hash.
 const FINISH_TIMEOUT: Duration = Duration::from_secs(600);
-const OUTCOME_PAUSE: Duration = Duration::from_millis(100);
+/// A session also depends on the journal and on other uploads, which announce no change.
+const RECHECK_INTERVAL: Duration = Duration::from_millis(500);
 /// A body comes in slices of a few kB, and each block costs a write, so this many are joined.
 const SLICES_PER_BLOCK: usize = 16;
 
@@ -118,6 +120,29 @@ impl Uploader {
         }
     }
 
+    /// Waits until a file that has arrived is stored or has failed, but no longer than `limit`, and describes its upload.
+    #[boxed]
+    pub async fn await_stored(
+        &self,
+        call: &Call,
+        session: v1::Session,
+        limit: Duration,
+    ) -> Result<v1::Session, Failure> {
+        if session.state() == v1::SessionState::Receiving || is_settled(&session) {
+            return Ok(session);
+        }
+
+        let waiting = async {
+            let mut handle = self.open_handle(call, &session.upload).await?;
+            handle.wait_for(is_settled).await?;
+            Ok(handle.session)
+        };
+        match timeout(limit, waiting).await {
+            Ok(settled) => settled,
+            Err(_) => self.describe_upload(call, &session.upload).await,
+        }
+    }
+
     async fn latest_upload_of(
         &self,
         caller: &Caller,
@@ -141,6 +166,11 @@ impl Uploader {
     }
 }
 
+/// Whether the client knows what has become of its file.
+fn is_settled(session: &v1::Session) -> bool {
+    session.stored || is_over(session.state())
+}
+
 impl UploadHandle<'_> {
     /// What a tus client has sent as `Upload-Metadata`, if anything.
     pub fn tus_metadata(&self) -> Result<Option<String>, Failure> {
@@ -154,12 +184,7 @@ impl UploadHandle<'_> {
     #[boxed]
     pub async fn await_outcome(&mut self, limit: Duration) {
         let received_bytes = self.session.durable_offset;
-        let following = async {
-            while self.refresh().await.is_ok() && !is_over(self.session.state()) {
-                tokio::time::sleep(OUTCOME_PAUSE).await;
-            }
-        };
-        let _ = tokio::time::timeout(limit, following).await;
+        let _ = timeout(limit, self.wait_for(|session| is_over(session.state()))).await;
 
         // An upload that has ended has no spool to count any more.
         self.session.durable_offset = received_bytes;
@@ -168,15 +193,33 @@ impl UploadHandle<'_> {
     /// Waits until the finished upload survives the loss of this node, and returns its video.
     #[boxed]
     pub(crate) async fn until_stored(&mut self) -> Result<VideoId, Failure> {
-        while !self.session.stored && !is_over(self.session.state()) {
-            tokio::time::sleep(OUTCOME_PAUSE).await;
-            self.refresh().await?;
-        }
+        self.wait_for(is_settled).await?;
 
         let failure = self.session.failure.clone().map(vs_wire::failure_from_wire);
         self.session.video.parse().map_err(|_| {
             failure.unwrap_or_else(|| Failure::new(ErrorCode::Conflict, "the upload was cancelled"))
         })
+    }
+
+    /// Reads the session again whenever the log has changed its phase, until it is as wanted.
+    async fn wait_for(&mut self, is_reached: impl Fn(&v1::Session) -> bool) -> Result<(), Failure> {
+        let meta = self.uploader.meta();
+        let id = self.id;
+        let phase = || Some(meta.local().view().upload(id).ok()??.phase);
+        let mut applied = meta.watch_applied();
+
+        while !is_reached(&self.session) {
+            // The phase is read first, so that no change goes unnoticed.
+            let before = phase();
+            self.refresh().await?;
+            if is_reached(&self.session) {
+                break;
+            }
+
+            let change = async { while phase() == before && applied.changed().await.is_ok() {} };
+            let _ = timeout(RECHECK_INTERVAL, change).await;
+        }
+        Ok(())
     }
 
     /// Replaces what was said of the video at the beginning.
@@ -213,6 +256,24 @@ impl UploadHandle<'_> {
 
         self.refresh().await?;
         Ok(end)
+    }
+
+    /// Tells the node of the spool how the file ends, so that it can make the tracks while the file arrives.
+    #[boxed]
+    pub async fn send_tail(&self, tail: Bytes) -> Result<(), Failure> {
+        let empty = v1::AppendRequest {
+            upload: self.id.to_string(),
+            offset: self.session.durable_offset,
+            ..v1::AppendRequest::default()
+        };
+        let mut blocks = Vec::from_iter(
+            (tail.chunks(APPEND_BYTES_MAX))
+                .map(|part| v1::AppendRequest { tail: tail.slice_ref(part), ..empty.clone() }),
+        );
+
+        // The first block without a part of the tail ends it.
+        blocks.push(empty);
+        self.write_blocks(stream::iter(blocks)).await
     }
 
     async fn send_blocks<E: From<Failure>>(
@@ -252,7 +313,10 @@ impl UploadHandle<'_> {
     }
 
     /// Returns when the node of the spool has synced the last block.
-    async fn write_blocks(&self, blocks: mpsc::Receiver<v1::AppendRequest>) -> Result<(), Failure> {
+    async fn write_blocks(
+        &self,
+        blocks: impl Stream<Item = v1::AppendRequest> + Send + 'static,
+    ) -> Result<(), Failure> {
         match &self.other_node {
             None => {
                 let mut offsets =

@@ -17,16 +17,17 @@ use super::{
 };
 
 impl Uploader {
-    /// Gives a head start to a long file that is still arriving.
+    /// Gives a head start to a file that is still arriving, if it is long or its client has sent the tail.
     pub(super) fn try_head_start(
         &self,
         record: &UploadRecord,
         live: &LiveSession,
         tail: Option<Tail>,
     ) {
-        let Some(bytes) = record.size.filter(|bytes| *bytes >= HEAD_START_BYTES_MIN) else {
+        let Some(bytes) = record.size else { return };
+        if bytes < HEAD_START_BYTES_MIN && tail.is_none() {
             return;
-        };
+        }
         let is_known = is_likely_duplicate(&self.meta().local().view(), record).unwrap_or(true);
 
         if !is_known {
@@ -85,7 +86,10 @@ impl Uploader {
         let host = DaemonUploadHost::of_arriving(self.clone(), file.clone());
 
         let work = Box::pin(async move {
-            let made = match make_head_start(&host, upload, bytes).await {
+            let made = make_head_start(&host, upload, bytes).await;
+            // The client may hold back the last byte until earlier files have ended.
+            drop(slot);
+            let made = match made {
                 Ok(made) => file.confirm_tail().await.map(|()| made),
                 failed => failed,
             };
@@ -96,7 +100,6 @@ impl Uploader {
                 Err(failure) => tracing::debug!(%upload, %failure, "no head start"),
             }
             given_up.cancel();
-            drop(slot);
         });
         self.inner.tasks.spawn(Span::child("head start").around(work));
     }

@@ -24,6 +24,11 @@ impl Tail {
         let end = start.checked_add(bytes)?;
         (end <= self.bytes.len()).then(|| self.bytes.slice(start..end))
     }
+
+    /// The part of the tail that lies before the offset `end` of the file, if that is within the tail.
+    pub(super) fn until(&self, end: u64) -> Option<Bytes> {
+        self.read(self.offset, usize::try_from(end.checked_sub(self.offset)?).ok()?)
+    }
 }
 
 /// Collects a tail from the first messages of an `Append` call.

@@ -1,4 +1,4 @@
-// The script of the upload page: it collects files and folders, and sends them one after another.
+// The script of the upload page: it collects files and folders, and sends them in their order.
 
 import { counted, need, RETRY_MS, sleep } from '../dom.js';
 import { forgetFiles, rememberBatch, unfinishedFiles } from './batches.js';
@@ -7,6 +7,7 @@ import { announce, keepFiles } from './kept.js';
 import { LOGGED_OUT, loginLink, Refusal, request, TOO_LARGE } from './requests.js';
 import { takeSharedFiles } from './share-sheet.js';
 import { KEY_PREFIX, keyOf, Transfer } from './transfer.js';
+import { Turn } from './turns.js';
 import { keepAwake } from './wake-lock.js';
 
 /** @import { Chosen, ChosenVideo, Group, Plan } from './files.js' */
@@ -210,12 +211,19 @@ function enqueue(video, typed) {
     modified_ms: String(lastModified),
   };
 
+  // A file that is chosen again while it is under way must not be sent twice at once.
+  const isUnderWay = transfers.get(keyOf(video))?.hasEnded === false;
+  const turn = new Turn(queue, video.file.size);
   const transfer = transferFor(keyOf(video));
   if (below) transfer.row.dataset.folder = fields.folder;
   unsent += 1;
   keepAwake(true);
+
+  const uploaded = (isUnderWay ? turn.due : turn.maySend)
+    .then(() => transfer.upload(video, fields, turn))
+    .finally(turn.markSent);
   queue = queue.then(async () => {
-    const isNew = await transfer.upload(video, fields);
+    const isNew = await uploaded;
     unsent -= 1;
     keepAwake(unsent > 0);
     if (isNew) offerFolder(inLibrary(below.split('/')[0]));

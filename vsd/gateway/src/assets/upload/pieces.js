@@ -5,6 +5,10 @@ import { Refusal, request, TOO_LARGE } from './requests.js';
 /** Pieces grow and shrink so that each takes about this long. */
 const PIECE_MS = 1000;
 const PIECE_BYTES_MIN = 32 << 10;
+/** The index of an MP4 is smaller than this share of its file, unless the bit rate is very low. */
+const TAIL_SHARE = 1 / 128;
+const TAIL_BYTES_MIN = 64 << 10;
+const TAIL_BYTES_MAX = 16 << 20;
 
 /** What one upload has learnt about the way to the library holds for the next. */
 const pieces = { bytes: 1 << 20, bytesMax: 64 << 20 };
@@ -40,4 +44,19 @@ export async function sendPiece(url, file, offset, signal) {
     pieces.bytesMax = half;
     return offset;
   }
+}
+
+/**
+ * Sends the end of a file first, where phones and cameras put its index. The library can then make
+ * the tracks while the rest arrives. The upload also works without it, so a failure is ignored.
+ *
+ * @param {string} url
+ * @param {Blob} file
+ * @param {AbortSignal} signal
+ */
+export async function sendTail(url, file, signal) {
+  const share = Math.max(Math.floor(file.size * TAIL_SHARE), TAIL_BYTES_MIN);
+  const body = file.slice(-Math.min(share, TAIL_BYTES_MAX, pieces.bytesMax));
+  const headers = { 'Content-Type': 'application/octet-stream' };
+  await request(`${url}/tail`, { method: 'POST', headers, body, signal }).catch(() => {});
 }

@@ -4,10 +4,11 @@
 // after a reload it asks for the file again.
 
 import { need, RETRY_MS, sleep } from '../dom.js';
-import { sendPiece } from './pieces.js';
+import { sendPiece, sendTail } from './pieces.js';
 import { asSentence, LOGGED_OUT, loginLink, Refusal, request, TOO_LARGE } from './requests.js';
 
 /** @import { Chosen, ChosenVideo } from './files.js' */
+/** @import { Turn } from './turns.js' */
 
 /**
  * What the library says of an upload.
@@ -30,8 +31,8 @@ import { asSentence, LOGGED_OUT, loginLink, Refusal, request, TOO_LARGE } from '
 /** Several people may share a browser. */
 export const KEY_PREFIX = `upload:${need('#upload', HTMLElement).dataset.account ?? ''}/`;
 export const ENDED_STATES = ['ready', 'failed', 'rejected', 'aborted'];
-const POLL_MS = 500;
 const POLL_STORED_MS = 3000;
+const STORING = 'Storing the video. Keep your file…';
 
 /** @param {Chosen} video */
 export const keyOf = ({ file, path }) => `${KEY_PREFIX}${file.size}/${file.lastModified}/${path}`;
@@ -80,27 +81,30 @@ export class Transfer {
    *
    * @param {ChosenVideo} video
    * @param {Record<string, string>} fields
+   * @param {Turn} turn
    * @returns {Promise<boolean>} Whether it has become a new video.
    */
-  async upload(video, fields) {
+  async upload(video, fields, turn) {
     let isNew = false;
     await this.#repeat(async () => {
       if (this.url && this.#contradicts(fields)) {
         await this.#request(this.url, { method: 'DELETE' });
         this.url = '';
       }
-      if (!this.url) await this.#create({ ...this.fields, ...fields });
+      if (!this.url) {
+        await this.#createInTurn({ ...this.fields, ...fields }, turn);
+        await this.#send(video, 0, turn);
+      }
 
-      const session = await this.#session();
+      const session = await this.#session('?wait=true');
       if (session.state === 'receiving') {
-        await this.#send(video, session.durable_bytes);
+        await this.#send(video, session.durable_bytes, turn);
         return false;
       }
 
       if (session.is_existing_video) await this.#addToKnownVideo(session, video);
       isNew = session.stored && !session.is_existing_video;
       this.#showProcessing(session);
-      if (!session.stored) await sleep(POLL_MS);
       return session.stored;
     });
 
@@ -186,9 +190,9 @@ export class Transfer {
   }
 
   /** @returns {Promise<Session>} */
-  async #session() {
+  async #session(query = '') {
     /** @type {Session} */
-    const session = await (await this.#request(this.url, {})).json();
+    const session = await (await this.#request(this.url + query, {})).json();
     if (session.state === 'ready' && session.video_id) await this.#findPlace(session.video_id);
     return session;
   }
@@ -210,14 +214,29 @@ export class Transfer {
     this.#place = parts.filter(Boolean).join(', ');
   }
 
-  /** @param {Record<string, string>} fields */
-  async #create(fields) {
+  /**
+   * The library may refuse a file that comes ahead of its turn, and still take it afterwards.
+   *
+   * @param {Record<string, string>} fields
+   * @param {Turn} turn
+   */
+  async #createInTurn(fields, turn) {
+    if (!turn.isDue) await this.#create(fields, true).catch(() => turn.due);
+    if (!this.url) await this.#create(fields, false);
+  }
+
+  /**
+   * @param {Record<string, string>} fields
+   * @param {boolean} isInAdvance
+   */
+  async #create(fields, isInAdvance) {
     /** @param {string} text */
     const base64 = (text) =>
       btoa(
         Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(''),
       );
     const metadata = Object.entries(fields).map(([name, value]) => `${name} ${base64(value)}`);
+    if (isInAdvance) metadata.push(`in_advance ${base64('true')}`);
 
     const headers = { 'Upload-Length': String(this.size), 'Upload-Metadata': metadata.join() };
     const answer = await this.#request('/uploads', { method: 'POST', headers });
@@ -231,16 +250,24 @@ export class Transfer {
    *
    * @param {ChosenVideo} video
    * @param {number} durable
+   * @param {Turn} turn
    */
-  async #send(video, durable) {
+  async #send(video, durable, turn) {
     // This fails clearly if a file has changed, whereas a request with it only breaks off.
     for (const { file } of [video, ...video.companions]) await file.slice(0, 1).arrayBuffer();
 
+    if (durable === 0) await sendTail(this.url, video.file, this.#stop.signal);
     let offset = durable;
-    while (offset < this.size - 1) {
+    while (offset < this.size - 1 && !this.hasEnded) {
       this.#show(this.#amount(offset), offset);
       offset = await sendPiece(this.url, video.file.slice(0, -1), offset, this.#stop.signal);
     }
+
+    turn.markSent();
+    if (!turn.isDue && !this.hasEnded) this.#show('Sent. Waiting for the files before it…', offset);
+    await turn.due;
+    if (this.hasEnded) return;
+    this.#show(STORING, this.size);
 
     const body = formWith(video.companions);
     body.append('rest', video.file.slice(offset));
@@ -291,7 +318,7 @@ export class Transfer {
       this.#remarks.push(...warnings, ...notices);
       this.#end(error ?? (video ? 'Ready' : 'Cancelled'), state === 'ready');
     } else {
-      const doing = stored ? 'Stored. Preparing the video…' : 'Storing the video. Keep your file…';
+      const doing = stored ? 'Stored. Preparing the video…' : STORING;
       this.#show(asSentence(error ?? doing), this.size);
     }
   }

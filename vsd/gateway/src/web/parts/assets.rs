@@ -69,6 +69,7 @@ const ASSETS: &[(&str, &[u8])] = assets![
     "upload/share-sheet.js",
     "upload/share-worker.js",
     "upload/transfer.js",
+    "upload/turns.js",
     "upload/wake-lock.js",
     "vendor/hls.min.js",
     "vendor/hls.LICENSE",
