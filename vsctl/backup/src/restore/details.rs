@@ -56,7 +56,7 @@ impl Restorer<'_> {
         match self.context.mutate(request, rpc!(meta.add_track)).await {
             // The video is whole without them, as in a library without a worker.
             Err(failure) if failure.code == ErrorCode::Conflict => {
-                self.context.ui.message(&sanitize(&format!(
+                self.say(&sanitize(&format!(
                     "! {}: cannot recreate {}: {failure}",
                     record.title,
                     missing.join(", ")
@@ -104,7 +104,7 @@ impl Restorer<'_> {
 
         for name in answer.missing_accounts {
             let what = format!("{}: this library has no account {name}", record.title);
-            self.context.ui.message(&format!("! {}; add it, and restore again", sanitize(&what)));
+            self.say(&format!("! {}; add it, and restore again", sanitize(&what)));
         }
         Ok(())
     }

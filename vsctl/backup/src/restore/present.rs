@@ -89,7 +89,7 @@ impl Restorer<'_> {
 
     fn name_conflict(&self, record: &Record, video: &v1::Video, what: &str) -> Result<(), Failure> {
         let at = timestamp(self.last_run()?.date_ms()).map(|at| at.to_string()).unwrap_or_default();
-        self.context.ui.message(&sanitize(&format!(
+        self.say(&sanitize(&format!(
             "! {} {what}. To restore them from the backup: `vsctl backup restore {} {} --at {at}`",
             video.title,
             self.backup.medium.arguments,
@@ -132,7 +132,7 @@ impl Restorer<'_> {
                 .hint(hint));
         }
         if is_backup_newer {
-            self.context.ui.message(&sanitize(&format!("! {}: {what}; {hint}", video.title)));
+            self.say(&sanitize(&format!("! {}: {what}; {hint}", video.title)));
         }
         Ok(())
     }
@@ -173,7 +173,7 @@ impl Restorer<'_> {
         let video = self.find_video(removed).await?;
         if let Some(video) = video.filter(|video| video.status() != v1::VideoStatus::Trashed) {
             self.reset(removed, &video).narrow_viewers().await?;
-            self.context.ui.message(&sanitize(&format!(
+            self.say(&sanitize(&format!(
                 "! {} had been removed and is now restored; to remove it again: `vsctl rm {}`",
                 video.title,
                 removed.id.short()
@@ -186,7 +186,7 @@ impl Restorer<'_> {
     fn warn_of_other_owner(&self, record: &Record, video: &v1::Video) {
         let Record { id, owner, .. } = record;
         if !owner.is_empty() && !video.owner.is_empty() && video.owner != *owner {
-            self.context.ui.message(&sanitize(&format!(
+            self.say(&sanitize(&format!(
                 "! in the backup, {} belongs to {owner}: `vsctl video owner {} {owner}`",
                 video.title,
                 id.short()
@@ -244,7 +244,7 @@ impl Restorer<'_> {
         if video.owner.is_empty() && has_account && record.pack().is_none() && !self.context.dry_run
         {
             let Record { id, title, owner, .. } = record;
-            self.context.ui.message(&sanitize(&format!(
+            self.say(&sanitize(&format!(
                 "! {title} has no owner; to assign it to {owner}: `vsctl video owner {} {owner}`",
                 id.short()
             )));

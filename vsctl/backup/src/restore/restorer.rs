@@ -10,7 +10,8 @@ use vs_core::{
     text::sanitize,
 };
 use vs_wire::v1;
-use vsctl_base::{calls::find_video, context::Context};
+use vsctl_base::{calls::find_video, context::Context, ui::ProgressReporter};
+use vsctl_transfer::upload::batch_slot::{BatchSlot, is_short};
 
 use super::{
     action::{Comeback, PresentVideos, RestoreAction, replaced_ms_of},
@@ -50,6 +51,8 @@ pub(crate) struct Restorer<'a> {
     pub(crate) restored_accounts: &'a [String],
     /// The last run of the backup, once it was needed.
     pub(crate) last_run: OnceLock<Run>,
+    /// Shows the uploads that are under way.
+    pub(crate) reporter: ProgressReporter,
     pub(crate) context: &'a Context,
 }
 
@@ -69,15 +72,27 @@ impl<'a> Restorer<'a> {
             may_assign_accounts: false,
             restored_accounts: &[],
             last_run: OnceLock::new(),
+            reporter: context.ui.progress_reporter(),
             context,
         }
     }
 
-    pub(crate) async fn restore(&self, record: &Record) -> Result<Outcome, Failure> {
+    /// Restores one video of a batch. It is listed only after those before it have ended.
+    pub(crate) async fn restore(
+        &self,
+        record: &Record,
+        slot: &BatchSlot,
+    ) -> Result<Outcome, Failure> {
+        if self.may_send_early(record) && self.find(record).await?.is_none() {
+            slot.until_may_send(Some(record.bytes())).await;
+            return self.restore_missing(record, slot).await;
+        }
+
+        slot.until_previous_has_ended().await;
         let detail = self.find(record).await?.unwrap_or_default();
         let video = detail.video.clone().unwrap_or_default();
         match RestoreAction::of(record, detail.video.as_ref()) {
-            RestoreAction::Upload => return self.restore_missing(record).await,
+            RestoreAction::Upload => return self.restore_missing(record, slot).await,
             RestoreAction::InTrash if self.wants_removed => {
                 return self.take_from_trash(record).await;
             }
@@ -105,6 +120,21 @@ impl<'a> Restorer<'a> {
             Status::Present
         };
         Ok(Outcome::without_bytes(status))
+    }
+
+    /// Whether the upload of a missing video depends neither on the videos before it nor on an answer of the user. A long
+    /// one always waits, because its file may have to be put together in a temporary folder.
+    fn may_send_early(&self, record: &Record) -> bool {
+        let is_newest = self.backup.records.get(&record.id).is_some_and(|it| it.is_same_as(record));
+        is_newest
+            && !self.context.dry_run
+            && record.pack().is_none()
+            && is_short(Some(record.bytes()))
+    }
+
+    /// Prints a warning between the progress bars.
+    pub(crate) fn say(&self, text: &str) {
+        self.reporter.suspend(|| self.context.ui.message(text));
     }
 
     /// Repairs a video if it is still damaged, and the record has all of its present content. Returns
@@ -157,7 +187,7 @@ impl<'a> Restorer<'a> {
         };
         notices.insert(0, format!("it {why}, so it comes back private; {effect}"));
         for notice in notices {
-            self.context.ui.message(&sanitize(&format!("! {}: {notice}", record.title)));
+            self.say(&sanitize(&format!("! {}: {notice}", record.title)));
         }
         Ok(())
     }
@@ -177,7 +207,7 @@ impl<'a> Restorer<'a> {
             .hint("run `vsctl cluster secure`, then restore again"))
     }
 
-    async fn restore_missing(&self, record: &Record) -> Result<Outcome, Failure> {
+    async fn restore_missing(&self, record: &Record, slot: &BatchSlot) -> Result<Outcome, Failure> {
         let newest = self.backup.records.get(&record.id).unwrap_or(record);
         let was_removed = record.is_removed || newest.is_removed;
         let comeback =
@@ -209,7 +239,7 @@ impl<'a> Restorer<'a> {
             record = record.with_viewers(Some(Vec::new()));
         }
         if !self.context.dry_run {
-            self.upload_missing(&record).await?;
+            self.upload_missing(&record, slot).await?;
         }
         Ok(Outcome { status: Status::Restored, bytes })
     }
@@ -236,7 +266,7 @@ impl<'a> Restorer<'a> {
 
         let bytes = self.check_original(record).await?;
         if !self.context.dry_run {
-            self.upload(record, Some(detail)).await?;
+            self.upload(record, Some(detail), &BatchSlot::first(false)).await?;
         }
         Ok(bytes)
     }
@@ -246,20 +276,20 @@ impl<'a> Restorer<'a> {
     async fn check_original(&self, record: &Record) -> Result<u64, Failure> {
         let is_read_later = record.original().is_none() && !self.context.dry_run;
         if !self.backup.medium.has_plain_files() || is_read_later {
-            return Ok(record.files.iter().map(|file| file.bytes).sum());
+            return Ok(record.bytes());
         }
         check_files(self.backup, &record.files).await
     }
 
     /// Uploads a video that the library does not have, and adds its details.
-    async fn upload_missing(&self, record: &Record) -> Result<(), Failure> {
-        if let Err(failure) = self.upload(record, None).await {
+    async fn upload_missing(&self, record: &Record, slot: &BatchSlot) -> Result<(), Failure> {
+        if let Err(failure) = self.upload(record, None, slot).await {
             // A file that ffmpeg could not read before the backup is expected to fail again.
             let is_as_before = record.is_unplayable && self.has_unplayable_original(record).await;
             if !is_as_before {
                 return Err(failure);
             }
-            self.context.ui.message(&sanitize(&format!(
+            self.say(&sanitize(&format!(
                 "! {}: its file was restored, but {}",
                 record.title, failure.what
             )));
@@ -267,7 +297,7 @@ impl<'a> Restorer<'a> {
 
         self.complete(record).await?;
         if let Err(partial) = check_whole(record) {
-            self.context.ui.message(&sanitize(&format!("! {}: {}", record.title, partial.what)));
+            self.say(&sanitize(&format!("! {}: {}", record.title, partial.what)));
         }
         Ok(())
     }
@@ -304,10 +334,7 @@ impl<'a> Restorer<'a> {
     pub(crate) fn has_account(&self, name: &String, record: &Record) -> bool {
         let has = self.accounts.as_ref().is_none_or(|all| all.contains(name));
         if !has {
-            self.context.ui.message(&sanitize(&format!(
-                "! {}: this library has no account {name}",
-                record.title
-            )));
+            self.say(&sanitize(&format!("! {}: this library has no account {name}", record.title)));
         }
         has
     }

@@ -1,8 +1,9 @@
 //! Uploads the videos that are missing from the library or damaged in it,
 //! under the same ids.
 
-use std::{collections::HashSet, sync::OnceLock};
+use std::{collections::HashSet, iter, sync::OnceLock};
 
+use futures::{StreamExt, stream};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -14,10 +15,14 @@ use vsctl_base::{
     calls::{fetch_settings, fetch_tiers, find_cluster, set_setting},
     context::Context,
 };
+use vsctl_transfer::upload::batch_slot::{BatchSlot, FILES_IN_FLIGHT};
 
 use super::{action::PresentVideos, judge::Verdicts, restorer::Restorer};
 use crate::{
-    format::{contents::Backup, tables::Tables},
+    format::{
+        contents::{Backup, Record},
+        tables::Tables,
+    },
     known::BackupRegistration,
     report::{Report, Status},
     selection::Selection,
@@ -98,18 +103,10 @@ pub async fn restore(
         may_assign_accounts: selection.at.is_none() && (is_other_cluster || !accounts.is_empty()),
         restored_accounts: accounts,
         last_run: OnceLock::new(),
+        reporter: context.ui.progress_reporter(),
         context,
     };
-    for record in &records {
-        match Box::pin(restorer.restore(record)).await {
-            Err(failure)
-                if failure.code == ErrorCode::Unreachable || backup.medium.is_outage(&failure) =>
-            {
-                return Err(failure.hint("run the same command to resume"));
-            }
-            outcome => report.add(record.id, &record.title, outcome),
-        }
-    }
+    Box::pin(restore_videos(&restorer, &records, report)).await?;
     for record in removed {
         other_failures.extend(restorer.warn_if_back(record).await.err());
     }
@@ -137,6 +134,35 @@ pub async fn restore(
     }
     other_failures.extend(selected.incompleteness(context));
     Ok(other_failures)
+}
+
+/// Restores several videos at a time, and reports them in their order.
+async fn restore_videos(
+    restorer: &Restorer<'_>,
+    records: &[Record],
+    report: &mut Report<'_>,
+) -> Result<(), Failure> {
+    let restore = async |(record, slot): (&Record, BatchSlot)| {
+        let outcome = Box::pin(restorer.restore(record, &slot)).await;
+        slot.until_previous_has_ended().await;
+        outcome
+    };
+    let slots = iter::successors(Some(BatchSlot::first(false)), |slot| Some(slot.next()));
+    let outcomes = stream::iter(records.iter().zip(slots)).map(restore).buffered(FILES_IN_FLIGHT);
+
+    let mut outcomes = stream::iter(records).zip(outcomes);
+    while let Some((record, outcome)) = outcomes.next().await {
+        match outcome {
+            Err(failure)
+                if failure.code == ErrorCode::Unreachable
+                    || restorer.backup.medium.is_outage(&failure) =>
+            {
+                return Err(failure.hint("run the same command to resume"));
+            }
+            outcome => restorer.reporter.suspend(|| report.add(record.id, &record.title, outcome)),
+        }
+    }
+    Ok(())
 }
 
 fn warn_of_skipped(report: &Report<'_>, context: &Context) {

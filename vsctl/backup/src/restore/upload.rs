@@ -15,6 +15,7 @@ use vsctl_transfer::{
         one_file::upload_file,
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
         purpose::{Purpose, SavedFile},
+        resume::delete_finished,
         transfer::TransferOptions,
     },
 };
@@ -33,6 +34,7 @@ impl Restorer<'_> {
         &self,
         record: &Record,
         damaged: Option<&v1::VideoDetail>,
+        slot: &BatchSlot,
     ) -> Result<(), Failure> {
         // This folder is deleted when it is dropped, so it has to outlive the upload.
         let mut scratch = Scratch::default();
@@ -59,9 +61,8 @@ impl Restorer<'_> {
             session: None,
         };
         let input = Input::File(path, Vec::new());
-        let reporter = self.context.ui.progress_reporter();
-        let uploaded =
-            upload_file(&input, &BatchSlot::first(true), &transfer, &reporter, self.context).await;
+        let uploaded = upload_file(&input, slot, &transfer, &self.reporter, self.context).await;
+        delete_finished(uploaded.record.as_slice());
         uploaded.failure.map_or(Ok(()), Err)
     }
 
