@@ -23,7 +23,7 @@ use crate::{
     nfo::NfoFile,
     tables::{FolderViewers, RemovedSource, SavedPlaylist},
     video::{EXPORT_FORMAT, ExportedVideo},
-    written_files::{create_beside, file_error, lower_case},
+    written_files::{create_beside, file_error, lower_case, on_thread},
 };
 
 const OWNER_ONLY: u32 = 0o700;
@@ -166,6 +166,17 @@ impl<'a> ExportFolder<'a> {
     #[must_use]
     pub fn earlier_ids(&self) -> HashSet<VideoId> {
         self.earlier_videos.iter().map(|video| video.id).collect()
+    }
+
+    /// Writes the JSON file that [`Self::add`] would write now. Several videos can do that at once, and so share their syncs.
+    pub async fn write_ahead(&self, mut video: ExportedVideo, path: &Path) -> Result<(), Failure> {
+        if self.command.is_dry_run() {
+            return Ok(());
+        }
+
+        video.is_duplicate = self.contents.contains(&video.sha256);
+        let json_path = ExportedVideo::path_beside(path);
+        on_thread(move || replace_text(&json_path, &to_json(&video)?)).await
     }
 
     /// Dates the file of a video, and writes its JSON file and its `.nfo`. `beside` has the path
@@ -396,23 +407,28 @@ impl<'a> ExportFolder<'a> {
         Ok(())
     }
 
-    /// Replaces a text file as a whole, unless it has this text already.
+    /// Writes a text file, and lists its checksum.
     fn write(&mut self, path: &Path, text: &str) -> Result<(), Failure> {
         self.sums.insert(self.below_top(path), Hash::of(text.as_bytes()).to_string());
-        if fs::read(path).is_ok_and(|old| old == text.as_bytes()) {
-            return Ok(());
-        }
-
-        let mut file = create_beside(path)?;
-        let written = file.write_all(text.as_bytes()).and_then(|()| file.as_file().sync_all());
-        written
-            .and_then(|()| file.persist(path).map(drop).map_err(|refused| refused.error))
-            .map_err(|error| file_error(path, "write", &error))
+        replace_text(path, text)
     }
 
     fn below_top(&self, path: &Path) -> PathBuf {
         path.strip_prefix(self.root).unwrap_or(path).to_owned()
     }
+}
+
+/// Replaces a text file as a whole, unless it has this text already.
+fn replace_text(path: &Path, text: &str) -> Result<(), Failure> {
+    if fs::read(path).is_ok_and(|old| old == text.as_bytes()) {
+        return Ok(());
+    }
+
+    let mut file = create_beside(path)?;
+    let written = file.write_all(text.as_bytes()).and_then(|()| file.as_file().sync_all());
+    written
+        .and_then(|()| file.persist(path).map(drop).map_err(|refused| refused.error))
+        .map_err(|error| file_error(path, "write", &error))
 }
 
 fn to_json(value: &impl Serialize) -> Result<String, Failure> {

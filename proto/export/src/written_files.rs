@@ -43,6 +43,24 @@ pub fn file_error(path: &Path, action: &str, error: &io::Error) -> Failure {
     }
 }
 
+/// Runs work that waits for a disk on a thread of its own, so that other files are written meanwhile.
+pub async fn on_thread<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, Failure> + Send + 'static,
+) -> Result<T, Failure> {
+    let ended = tokio::task::spawn_blocking(work).await;
+    ended.map_err(|panic| Failure::new(ErrorCode::Internal, panic.to_string()))?
+}
+
+/// Makes the content of an open file durable. `path` names it in a failure.
+pub async fn sync_file(file: &File, path: &Path) -> Result<(), Failure> {
+    let path = path.to_owned();
+    let file = file.try_clone();
+    on_thread(move || {
+        file.and_then(|file| file.sync_all()).map_err(|error| file_error(&path, "write", &error))
+    })
+    .await
+}
+
 /// The form in which paths are compared, since USB disks ignore the case.
 #[must_use]
 pub fn lower_case(path: &Path) -> String {

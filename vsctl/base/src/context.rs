@@ -1,6 +1,9 @@
 //! What an operation is given: calls to the cluster, a deadline, and a way to reach the user.
 
-use std::time::{Duration, Instant};
+use std::{
+    sync::OnceLock,
+    time::{Duration, Instant},
+};
 
 use futures::future::BoxFuture;
 use tokio::sync::OnceCell;
@@ -11,6 +14,7 @@ use vs_client::{
     connect::{
         Client, ClientSession, Connector, FailoverClient,
         channel::call,
+        chunk::ChunkClient,
         failover::{CallOptions, CallResponse},
         rpc::{AnyResponse, Message, PreparedCall, Rpc},
     },
@@ -40,6 +44,7 @@ pub struct Context {
     pub ui: Box<dyn Ui>,
     deadline: Option<Instant>,
     cluster: FailoverClient,
+    chunks: OnceLock<ChunkClient>,
     client_session: ClientSession,
     /// Set once the cluster has passed [`Self::check_cluster_version`].
     checked_version: OnceCell<()>,
@@ -62,6 +67,7 @@ impl Context {
             ui,
             deadline,
             cluster,
+            chunks: OnceLock::new(),
             client_session,
             checked_version: OnceCell::new(),
         }
@@ -88,6 +94,11 @@ impl Context {
     /// What every connection of this command is made with.
     pub fn connector(&self) -> &Connector {
         &self.connection.connector
+    }
+
+    /// The client that fetches chunks. All downloads of the command share its connections.
+    pub fn chunks(&self) -> &ChunkClient {
+        self.chunks.get_or_init(|| ChunkClient::new(self.connector()))
     }
 
     /// The client that moves on to another node when one does not answer.

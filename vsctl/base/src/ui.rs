@@ -39,6 +39,11 @@ pub trait Ui: Debug + Send + Sync {
 pub struct ProgressReporter(pub Box<dyn ProgressDisplay>);
 
 impl ProgressReporter {
+    /// A reporter that shows nothing.
+    pub fn hidden() -> Self {
+        Self(Box::new(Hidden))
+    }
+
     /// Adds a task, such as one file.
     pub fn task(&self, name: &str) -> ProgressTask {
         self.0.task(name)
@@ -87,4 +92,33 @@ pub trait TaskDisplay: Debug + Send + Sync {
 
     /// Hides the progress while something is printed.
     fn suspend(&self, print: &dyn Fn());
+}
+
+#[derive(Debug)]
+struct Hidden;
+
+impl ProgressDisplay for Hidden {
+    fn task(&self, _: &str) -> ProgressTask {
+        Box::new(Self)
+    }
+
+    fn suspend(&self, write: Box<dyn FnOnce() + '_>) {
+        write();
+    }
+}
+
+impl TaskDisplay for Hidden {
+    fn start_stage(&self, _: &'static str, _: &str, _: u64, _: u64, _: &'static str) {}
+
+    fn set(&self, _: u64, _: u64) {}
+
+    fn unit(&self, _: &'static str) {}
+
+    fn label(&self, _: &str) {}
+
+    fn note(&self, _: &str) {}
+
+    fn suspend(&self, print: &dyn Fn()) {
+        print();
+    }
 }

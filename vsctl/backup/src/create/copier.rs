@@ -2,8 +2,9 @@
 
 use std::{
     collections::{BTreeSet, HashSet},
+    iter,
     path::{Path, PathBuf},
-    sync::Arc,
+    sync::{Arc, Mutex},
 };
 
 use vs_client::{
@@ -15,12 +16,13 @@ use vs_core::{
     id::VideoId,
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
     media::rendition::Rendition,
+    sync::lock,
     text::sanitize,
 };
 use vs_export::{added_tracks::AddedTracks, names::paths_by_title, written_files::lower_case};
 use vs_library::{artwork::Artwork, file_names::paths_beside, folder::FOLDER_TAG};
 use vs_wire::v1;
-use vsctl_base::context::Context;
+use vsctl_base::{context::Context, ui::ProgressReporter};
 use vsctl_transfer::download::fetch::TrackSource;
 
 use super::{media_centre, salvage::Salvager};
@@ -33,6 +35,7 @@ use crate::{
         last_run::MissingVideo,
         of_manifest::{describe_without_original, needed_tracks, record_of, track_file},
     },
+    group::{GroupLoader, LoadedVideo, copy_together, reporter_for},
     report::{Outcome, Report, Status},
     restore::sidecars,
 };
@@ -53,12 +56,13 @@ pub(crate) struct Copier<'a> {
     /// The videos that were copied without a failure.
     copied: BTreeSet<VideoId>,
     /// With `--as-files`: the paths of the files of all runs, in lower case.
-    taken: HashSet<String>,
+    taken: Mutex<HashSet<String>>,
 }
 
 /// One video on its way into the backup.
 struct VideoCopy {
     reader: Arc<VideoReader>,
+    reporter: ProgressReporter,
     added: AddedTracks,
     detail: v1::VideoDetail,
     /// The video's backup record, to which files are added as they are copied.
@@ -124,7 +128,7 @@ impl<'a> Copier<'a> {
         let used =
             if backup.header.as_files { history.used_files(&backup) } else { BTreeSet::new() };
         let relative = used.iter().filter_map(|path| path.strip_prefix(&backup.root).ok());
-        let taken = relative.map(lower_case).collect();
+        let taken = Mutex::new(relative.map(lower_case).collect());
         let run_ms = history.runs.next_time_ms(context.began_at_ms);
         Self {
             context,
@@ -149,27 +153,85 @@ impl<'a> Copier<'a> {
         report: &mut Report<'_>,
     ) -> Result<Vec<MissingVideo>, Failure> {
         let mut failed = Vec::new();
-        for video in wanted {
-            let is_unchanged = inventory.videos[&video.id].state == VideoState::Saved;
-            let outcome = if is_unchanged && self.has_all_files(video.id).await? {
-                Ok(Outcome::without_bytes(Status::Unchanged))
-            } else {
-                self.has_lost_files |= is_unchanged;
-                match Box::pin(self.copy_video(video.id, removed_accounts)).await {
-                    Err(failure) if self.ends_run(&failure) => return Err(failure),
-                    outcome => outcome,
-                }
-            };
+        let mut loader = GroupLoader::new(true);
+        let mut rest = wanted.as_slice();
+        while !rest.is_empty() {
+            let outcomes = self.copy_next(rest, &mut loader, inventory, removed_accounts).await?;
+            let group;
+            (group, rest) = rest.split_at(outcomes.len());
 
-            inventory.set_saved(video.id, outcome.is_ok());
-            if outcome.is_ok() {
-                self.copied.insert(video.id);
-            } else {
-                failed.push(video.clone());
+            let mut end_of_run = None;
+            for (video, outcome) in group.iter().zip(outcomes) {
+                if outcome.as_ref().is_err_and(|failure| self.ends_run(failure)) {
+                    end_of_run = outcome.err();
+                    continue;
+                }
+
+                inventory.set_saved(video.id, outcome.is_ok());
+                if outcome.is_ok() {
+                    self.copied.insert(video.id);
+                } else {
+                    failed.push(video.clone());
+                }
+                report.add(video.id, &video.title, outcome);
             }
-            report.add(video.id, &video.title, outcome);
+            end_of_run.map_or(Ok(()), Err)?;
         }
         Ok(failed)
+    }
+
+    /// Copies the first of these videos, and the following ones that are new and fit into its group. Returns an outcome for each.
+    async fn copy_next(
+        &mut self,
+        videos: &[MissingVideo],
+        loader: &mut GroupLoader,
+        inventory: &Inventory,
+        removed_accounts: &[String],
+    ) -> Result<Vec<Result<Outcome, Failure>>, Failure> {
+        let first = videos[0].id;
+        let is_unchanged = |id: &VideoId| inventory.videos[id].state == VideoState::Saved;
+        if is_unchanged(&first) && self.has_all_files(first).await? {
+            return Ok(vec![Ok(Outcome::without_bytes(Status::Unchanged))]);
+        }
+
+        // Files that are named by title get their numbers in the order of the videos.
+        let may_share = !self.backup.header.as_files && !self.context.dry_run;
+        let is_new = |id: &VideoId| may_share && !self.backup.records.contains_key(id);
+        let others = videos[1..].iter().map(|video| video.id);
+        let others = others.take_while(|id| is_new(&first) && is_new(id));
+        let mut group = loader.next_group(iter::once(first).chain(others), self.context).await;
+        self.has_lost_files |= videos[..group.len()].iter().any(|video| is_unchanged(&video.id));
+
+        if group.len() > 1 {
+            return Ok(Box::pin(self.copy_new_videos(group)).await);
+        }
+        Ok(vec![match group.remove(0) {
+            Ok(video) => Box::pin(self.copy_video(first, video, removed_accounts)).await,
+            Err(failure) => Err(failure),
+        }])
+    }
+
+    /// Copies a group of intact videos that have no record yet. Each record follows its durable files.
+    async fn copy_new_videos(
+        &mut self,
+        group: Vec<Result<LoadedVideo, Failure>>,
+    ) -> Vec<Result<Outcome, Failure>> {
+        let videos = group.len();
+        let copy_one = async |video: Result<LoadedVideo, Failure>| {
+            let mut copy = self.begin_copy(video?, reporter_for(videos, self.context)).await?;
+            let manifest = copy.reader.manifest();
+            self.copy_tracks(&mut copy, &manifest).await?;
+            copy.failure.take().map_or(Ok(()), Err)?;
+            self.backup.write_record(&copy.record).await?;
+            Ok(copy)
+        };
+        let copies = copy_together(group.into_iter().map(copy_one).collect(), self.context).await;
+
+        let mut list = |copy: VideoCopy| {
+            self.backup.list_record(copy.record);
+            Outcome { status: Status::Added, bytes: copy.bytes }
+        };
+        copies.into_iter().map(|copy| copy.map(&mut list)).collect()
     }
 
     /// Whether a video has its record and its files, so that the library need not be asked. The files are read only if
@@ -256,10 +318,16 @@ impl<'a> Copier<'a> {
     async fn copy_video(
         &mut self,
         id: VideoId,
+        video: LoadedVideo,
         removed_accounts: &[String],
     ) -> Result<Outcome, Failure> {
         let known = self.backup.records.get(&id).cloned();
-        let mut copy = self.begin_copy(id, known.as_ref(), removed_accounts).await?;
+        let mut copy = self.begin_copy(video, reporter_for(1, self.context)).await?;
+        if let Some(known) = &known {
+            copy.record.keep_removed_accounts(known, removed_accounts);
+            copy.record.first_run_ms = known.first_run_ms;
+            copy.known_files.clone_from(&known.files);
+        }
         let manifest = copy.reader.manifest();
 
         if !self.context.dry_run {
@@ -293,35 +361,21 @@ impl<'a> Copier<'a> {
         Ok(outcome)
     }
 
-    /// Loads the manifest of a video and makes its new record. `known` is its present record.
+    /// Makes the record of a video, as if the backup had none.
     async fn begin_copy(
         &self,
-        id: VideoId,
-        known: Option<&Record>,
-        removed_accounts: &[String],
+        LoadedVideo { reader, mut detail }: LoadedVideo,
+        reporter: ProgressReporter,
     ) -> Result<VideoCopy, Failure> {
-        let manifest = self.context.load_manifest(&id.to_string()).await?;
-        let request = v1::GetVideoRequest {
-            video: id.to_string(),
-            consistency: self.context.consistency(),
-            with_view_history: true,
-            ..Default::default()
-        };
-        let mut detail = self.context.query(request, rpc!(meta.get_video)).await?;
-
+        let manifest = reader.manifest();
         let days = detail.view_history.take().unwrap_or_default().days;
-        let mut record = self.describe(&manifest, days).await?;
-        if let Some(known) = known {
-            record.keep_removed_accounts(known, removed_accounts);
-            record.first_run_ms = known.first_run_ms;
-        }
-
         Ok(VideoCopy {
+            record: self.describe(&manifest, days).await?,
             added: AddedTracks::of(&manifest, &detail),
             detail,
-            reader: Arc::new(VideoReader::new(manifest, self.context.connection.stale.value)),
-            record,
-            known_files: known.map(|known| known.files.clone()).unwrap_or_default(),
+            reader,
+            reporter,
+            known_files: Vec::new(),
             bytes: 0,
             failure: None,
         })
@@ -329,7 +383,7 @@ impl<'a> Copier<'a> {
 
     /// Copies the tracks that a restore needs.
     async fn copy_tracks(
-        &mut self,
+        &self,
         copy: &mut VideoCopy,
         manifest: &VideoManifest,
     ) -> Result<(), Failure> {
@@ -392,14 +446,14 @@ impl<'a> Copier<'a> {
         for old in &copy.known_files {
             if !sidecars::is_among(old, &manifest.tracks) && !copy.added.is_lost(&old.sha256) {
                 self.history.free_name(&mut self.backup, manifest.id, old).await?;
-                self.taken.remove(&lower_case(&old.path));
+                lock(&self.taken).remove(&lower_case(&old.path));
             }
         }
         Ok(())
     }
 
     /// Adds the file of a track to the record, and downloads it unless it is there already.
-    async fn copy_track(&mut self, copy: &mut VideoCopy, track: &Track) -> Result<(), Failure> {
+    async fn copy_track(&self, copy: &mut VideoCopy, track: &Track) -> Result<(), Failure> {
         let file = self.file_for(copy, track).await?;
         let is_recorded = copy
             .known_files
@@ -407,7 +461,7 @@ impl<'a> Copier<'a> {
             .any(|known| known.path == file.path && known.sha256 == file.sha256);
 
         let is_damaged = copy.reader.manifest().video.damaged;
-        match self.fetch_file(&copy.reader, track, &file, is_recorded).await {
+        match self.fetch_file(copy, track, &file, is_recorded).await {
             Ok(bytes) => {
                 copy.bytes += bytes;
                 copy.record.files.push(file);
@@ -428,7 +482,7 @@ impl<'a> Copier<'a> {
 
     /// Describes the file of a track, and chooses its path. A file that the backup has already
     /// keeps its path.
-    async fn file_for(&mut self, copy: &VideoCopy, track: &Track) -> Result<TrackFile, Failure> {
+    async fn file_for(&self, copy: &VideoCopy, track: &Track) -> Result<TrackFile, Failure> {
         let mut file =
             track_file(track, copy.added.contains(track), self.backup.path_by_hash(track.sha256));
 
@@ -483,13 +537,13 @@ impl<'a> Copier<'a> {
     /// Gives the file the first of these paths that no record has, and that is either free on the
     /// disk or holds these bytes already.
     async fn take_free_name(
-        &mut self,
+        &self,
         file: &mut TrackFile,
         paths: impl Iterator<Item = PathBuf>,
     ) -> Result<(), Failure> {
         for path in paths {
             file.path = path;
-            if self.taken.contains(&lower_case(&file.path)) {
+            if lock(&self.taken).contains(&lower_case(&file.path)) {
                 continue;
             }
             let is_free = !self.backup.medium.exists(&self.backup.root.join(&file.path));
@@ -497,7 +551,7 @@ impl<'a> Copier<'a> {
                 break;
             }
         }
-        self.taken.insert(lower_case(&file.path));
+        lock(&self.taken).insert(lower_case(&file.path));
         Ok(())
     }
 
@@ -505,7 +559,7 @@ impl<'a> Copier<'a> {
     /// this run's share. Returns the bytes that were copied, or that a dry run would copy.
     async fn fetch_file(
         &self,
-        reader: &Arc<VideoReader>,
+        VideoCopy { reader, reporter, .. }: &VideoCopy,
         track: &Track,
         file: &TrackFile,
         is_recorded: bool,
@@ -525,10 +579,9 @@ impl<'a> Copier<'a> {
             return Ok(file.bytes);
         }
 
-        let reporter = self.context.ui.progress_reporter();
         let task = &reporter.task(&reader.manifest().video.title);
-        let connector = self.context.connector();
-        medium.store_track(&dest, TrackSource { connector, reader, track, task }).await?;
+        let client = self.context.chunks();
+        medium.store_track(&dest, TrackSource { client, reader, track, task }).await?;
         Ok(file.bytes)
     }
 }

@@ -297,7 +297,7 @@ impl<'a> Update<'a> {
 
         let now_ms = context.began_at_ms;
         let last_ms = backup.header.last_run.as_ref().map_or(now_ms, |run| run.began_at_ms);
-        let size_of = |id: &VideoId| backup.records[id].files.iter().map(|file| file.bytes).sum();
+        let size_of = |id: &VideoId| backup.records[id].bytes();
         let sizes: Vec<_> = backup.records.keys().map(|id| (*id, size_of(id))).collect();
 
         // `verify` may have found damage that it could not note in the backup.

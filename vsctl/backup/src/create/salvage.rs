@@ -84,7 +84,7 @@ impl Salvager<'_> {
             if medium.has_plain_files() { self.backup.own_path("") } else { scratch.path("")? };
         let task = &self.context.ui.progress_reporter().task(&self.reader.manifest().video.title);
         let source =
-            TrackSource { connector: self.context.connector(), reader: self.reader, track, task };
+            TrackSource { client: self.context.chunks(), reader: self.reader, track, task };
         let salvaged = SalvagedFile::fetch(source, &folder, self.context).await?;
 
         let missing_bytes = salvaged.missing_bytes();

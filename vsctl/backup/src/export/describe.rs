@@ -34,6 +34,15 @@ pub(crate) struct WrittenVideo {
 }
 
 impl WrittenVideo {
+    /// See [`ExportFolder::write_ahead`].
+    pub(crate) async fn write_ahead(
+        &self,
+        export: &ExportFolder<'_>,
+        record: &Record,
+    ) -> Result<(), Failure> {
+        export.write_ahead(exported_video(record, self), &self.path).await
+    }
+
     /// Writes the JSON file and the `.nfo` of the video.
     pub(crate) fn add_to(
         &self,

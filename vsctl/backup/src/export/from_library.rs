@@ -18,7 +18,7 @@ use vs_core::{
 };
 use vs_export::{
     added_tracks::AddedTracks,
-    folder::{AddedVideo, ExportFolder},
+    folder::ExportFolder,
     index::ExportOrigin,
     join::{LocalTrack, join_tracks},
     names::paths_by_title,
@@ -40,6 +40,7 @@ use vs_wire::v1::{self, Shelf};
 use vsctl_base::{
     calls::{all_videos, identity, sources},
     context::Context,
+    ui::ProgressReporter,
 };
 use vsctl_transfer::download::{
     fetch::TrackSource,
@@ -54,9 +55,11 @@ use super::{
 };
 use crate::{
     format::{
+        contents::Record,
         inventory::{Inventory, ListedVideo, VideoState},
         of_manifest::{describe_without_original, needed_tracks, record_of, track_file},
     },
+    group::{GroupLoader, LoadedVideo, copy_together, reporter_for},
     report::{Outcome, Report, Status},
     tables::save::{fetch, is_admin},
 };
@@ -68,11 +71,22 @@ struct Exporter<'a> {
     taken: TakenPaths,
     /// Such as `3/120`, for the progress of the present video.
     position: String,
-    /// What was written for the present video.
-    written_bytes: u64,
     /// What the export has of each video that is complete and up to date.
     cached: BTreeMap<VideoId, CachedVideo>,
     has_accounts: bool,
+}
+
+/// A video whose files have got their paths.
+struct PlannedVideo {
+    reader: Arc<VideoReader>,
+    record: Record,
+    written: WrittenVideo,
+    /// The tracks that are not in the folder yet, with their paths.
+    missing: Vec<(Track, PathBuf)>,
+    /// What this run has written of it, or a dry run would write.
+    bytes: u64,
+    /// Why one of its subtitles or pictures is missing.
+    failure: Option<Failure>,
 }
 
 /// Writes every video that is not in the trash. Only a full disk or a lost library ends the run early.
@@ -109,7 +123,6 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
         has_accounts,
         taken: TakenPaths::default(),
         position: String::new(),
-        written_bytes: 0,
         cached: BTreeMap::new(),
     };
     exporter.find_intact(&mut cache, &inventory).await;
@@ -202,20 +215,28 @@ impl Exporter<'_> {
         }
         self.update_viewers(videos.iter().map(|(id, _)| *id)).await?;
 
-        for (number, (id, video)) in (1..).zip(&videos) {
-            self.position = format!("{number}/{}", videos.len());
-            match Box::pin(self.keep_or_export(*id)).await {
-                Err(failure) if failure.code == ErrorCode::NoSpace => return Err(failure),
-                Err(failure)
-                    if failure.code.is_retryable() && context.stale_status().await.is_err() =>
-                {
-                    return Err(failure.because("run the same command to resume"));
-                }
-                outcome => report.add(*id, &video.title, outcome),
-            }
+        let ids = Vec::from_iter(videos.iter().map(|(id, _)| *id));
+        let mut loader = GroupLoader::new(false);
+        let mut done = 0;
+        while done < ids.len() {
+            self.position = format!("{}/{}", done + 1, ids.len());
+            let outcomes = Box::pin(self.export_next(&ids[done..], &mut loader)).await;
 
-            if self.cached.get(id).is_some_and(|cached| cached.added.is_pack) {
-                report.packs.insert(*id);
+            for (outcome, (id, video)) in outcomes.into_iter().zip(&videos[done..]) {
+                match outcome {
+                    Err(failure) if failure.code == ErrorCode::NoSpace => return Err(failure),
+                    Err(failure)
+                        if failure.code.is_retryable() && context.stale_status().await.is_err() =>
+                    {
+                        return Err(failure.because("run the same command to resume"));
+                    }
+                    outcome => report.add(*id, &video.title, outcome),
+                }
+
+                if self.cached.get(id).is_some_and(|cached| cached.added.is_pack) {
+                    report.packs.insert(*id);
+                }
+                done += 1;
             }
         }
         Ok(())
@@ -252,118 +273,139 @@ impl Exporter<'_> {
         self.context.query(request, rpc!(meta.get_video)).await
     }
 
-    async fn keep_or_export(&mut self, id: VideoId) -> Result<Outcome, Failure> {
-        if self.cached.get(&id).is_some_and(|cached| self.folder.keep(&cached.added)) {
-            return Ok(Outcome::without_bytes(Status::Present));
+    /// Exports the first of these videos, and the following ones that fit into its group. Returns an outcome for each.
+    async fn export_next(
+        &mut self,
+        ids: &[VideoId],
+        loader: &mut GroupLoader,
+    ) -> Vec<Result<Outcome, Failure>> {
+        if self.cached.get(&ids[0]).is_some_and(|cached| self.folder.keep(&cached.added)) {
+            return vec![Ok(Outcome::without_bytes(Status::Present))];
         }
-        for (path, _) in self.cached.remove(&id).into_iter().flat_map(|cached| cached.added.files) {
+        for (path, _) in self.cached.remove(&ids[0]).into_iter().flat_map(|it| it.added.files) {
             self.taken.release(&self.root.join(path));
         }
 
-        self.written_bytes = 0;
-        let added = self.export(id).await?;
-        self.cached.extend(added.map(|added| (id, CachedVideo::new(self.root, added))));
-        let status = if self.written_bytes > 0 { Status::Exported } else { Status::Present };
-        Ok(Outcome { status, bytes: self.written_bytes })
+        // Paths are taken and videos are listed in order, and only the downloads run at the same time.
+        let unwritten = ids.iter().copied().take_while(|id| !self.cached.contains_key(id));
+        let mut planned = Vec::new();
+        for video in loader.next_group(unwritten, self.context).await {
+            planned.push(async { self.plan(video?).await }.await);
+        }
+
+        let reporter = reporter_for(planned.len(), self.context);
+        let write = async |video: Result<_, Failure>| self.write(video?, &reporter).await;
+        let written = copy_together(planned.into_iter().map(write).collect(), self.context).await;
+        written.into_iter().map(|video| self.list(video?)).collect()
     }
 
-    /// Writes the files of one video. It gets its JSON file even if a subtitle fails, since that says who may see it.
-    async fn export(&mut self, id: VideoId) -> Result<Option<AddedVideo>, Failure> {
-        let detail = self.detail_of(id).await?;
-        let reader = &Arc::new(VideoReader::new(
-            self.context.load_manifest(&id.to_string()).await?,
-            self.context.connection.stale.value,
-        ));
+    /// Gives the files of a video their paths. A video without an original is also written, since its path depends on that.
+    async fn plan(&mut self, video: LoadedVideo) -> Result<PlannedVideo, Failure> {
+        let LoadedVideo { reader, detail } = video;
         let manifest = reader.manifest();
-
         let mut record = record_of(&manifest);
         if manifest.video.settings.is_none() {
             record.own.facts.known = shown_facts(&manifest.video, &detail);
         }
-        let (path, sha256) = match manifest.track(ORIGINAL_TRACK) {
-            Some(original) => (
-                self.write(
-                    reader,
-                    original,
-                    paths_by_title(self.root, FOLDER_TAG, &manifest.video, original),
-                )
-                .await?,
-                original.sha256.to_string(),
-            ),
-            None => {
-                describe_without_original(&mut record, &manifest);
-                self.write_joined(reader).await?
-            }
-        };
 
-        let added = AddedTracks::of(&manifest, &detail);
-        let mut beside = Vec::new();
-        let mut failure = None;
-        for track in manifest
-            .tracks
-            .iter()
-            .filter(|track| matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster))
-        {
-            match self.write(reader, track, paths_beside(&path, track)).await {
-                Ok(path) => beside.push(track_file(track, added.contains(track), path)),
-                Err(failed) => failure = Some(failed),
-            }
-        }
-
-        let chapters = manifest.chapters.iter().map(Into::into).collect();
         let written = WrittenVideo {
-            path,
-            sha256,
-            beside,
-            chapters,
+            chapters: manifest.chapters.iter().map(Into::into).collect(),
             marks: Vec::from_iter(detail.marks.iter().map(Mark::from)),
             is_watched: manifest.video.watched,
             had_no_accounts: !self.has_accounts,
+            ..WrittenVideo::default()
         };
-        let added = written.add_to(&mut self.folder, &record)?;
-        failure.map_or(Ok(added), Err)
+        let mut video =
+            PlannedVideo { reader, record, written, missing: Vec::new(), bytes: 0, failure: None };
+
+        if let Some(original) = manifest.track(ORIGINAL_TRACK) {
+            let paths = paths_by_title(self.root, FOLDER_TAG, &manifest.video, original);
+            video.written.path = self.take_path(&mut video, original, paths).await;
+            video.written.sha256 = original.sha256.to_string();
+        } else {
+            describe_without_original(&mut video.record, &manifest);
+            self.write_joined(&mut video).await?;
+        }
+
+        let added = AddedTracks::of(&manifest, &detail);
+        let is_beside = |it: &&Track| matches!(it.kind, TrackKind::Subtitle | TrackKind::Poster);
+        for track in manifest.tracks.iter().filter(is_beside) {
+            let paths = paths_beside(&video.written.path, track);
+            let path = self.take_path(&mut video, track, paths).await;
+            video.written.beside.push(track_file(track, added.contains(track), path));
+        }
+        Ok(video)
     }
 
-    async fn write(
+    /// Takes the first of these paths that is free or has the track already, and notes whether the track is missing.
+    async fn take_path(
         &mut self,
-        reader: &Arc<VideoReader>,
+        video: &mut PlannedVideo,
         track: &Track,
         paths: impl Iterator<Item = PathBuf>,
-    ) -> Result<PathBuf, Failure> {
+    ) -> PathBuf {
         // A file of an earlier run is read in full.
         let progress = self.context.ui.progress_reporter();
-        let name = format!("{} {}", self.position, reader.manifest().video.title);
+        let name = format!("{} {}", self.position, video.record.title);
         let task = progress.task(&name);
         task.start_stage("checking", &name, 0, 0, "bytes");
-        let destination =
-            self.taken.take(paths, Content { bytes: track.bytes, sha256: track.sha256 }).await;
-        drop((task, progress));
 
-        match destination {
-            Destination::Present(path) => Ok(path),
+        match self.taken.take(paths, Content { bytes: track.bytes, sha256: track.sha256 }).await {
+            Destination::Present(path) => path,
             Destination::Free(path) => {
-                self.written_bytes += track.bytes;
-                if !self.context.dry_run {
-                    self.download(reader, track, &path).await?;
-                }
-                Ok(path)
+                video.bytes += track.bytes;
+                video.missing.push((track.clone(), path.clone()));
+                path
             }
         }
     }
 
-    /// Joins the tracks of a video that has no original. Returns the path and the SHA-256 of the file.
-    async fn write_joined(
-        &mut self,
-        reader: &Arc<VideoReader>,
-    ) -> Result<(PathBuf, String), Failure> {
+    /// Writes the missing files of a video. It gets its JSON file even if a subtitle fails, since that says who may see it.
+    async fn write(
+        &self,
+        mut video: PlannedVideo,
+        reporter: &ProgressReporter,
+    ) -> Result<PlannedVideo, Failure> {
+        if self.context.dry_run {
+            return Ok(video);
+        }
+
+        for (track, path) in &video.missing {
+            let Err(failure) = self.download(&video.reader, track, path, reporter).await else {
+                continue;
+            };
+            if track.kind == TrackKind::Original {
+                return Err(failure);
+            }
+            video.written.beside.retain(|file| file.path != *path);
+            video.failure = Some(failure);
+        }
+        video.written.write_ahead(&self.folder, &video.record).await?;
+        Ok(video)
+    }
+
+    /// Adds a video whose files are written to the index and the cache.
+    fn list(&mut self, video: PlannedVideo) -> Result<Outcome, Failure> {
+        let PlannedVideo { record, written, bytes, failure, .. } = video;
+        let added = written.add_to(&mut self.folder, &record)?;
+        failure.map_or(Ok(()), Err)?;
+
+        self.cached.extend(added.map(|added| (record.id, CachedVideo::new(self.root, added))));
+        Ok(Outcome { status: if bytes > 0 { Status::Exported } else { Status::Present }, bytes })
+    }
+
+    /// Joins the tracks of a video that has no original, and notes the path and the SHA-256 of the file.
+    async fn write_joined(&mut self, video: &mut PlannedVideo) -> Result<(), Failure> {
+        let reader = &video.reader;
         let manifest = reader.manifest();
         let mut tracks = needed_tracks(&manifest, false);
         tracks.retain(|track| track.kind.is_audio_or_video());
         let as_mp4 = v1::Video { file_name: "joined.mp4".to_owned(), ..manifest.video.clone() };
         let mut paths = paths_by_title(self.root, FOLDER_TAG, &as_mp4, &joined_track());
         if self.context.dry_run {
-            self.written_bytes += tracks.iter().map(|track| track.bytes).sum::<u64>();
-            return Ok((paths.next().unwrap_or_default(), String::new()));
+            video.bytes += tracks.iter().map(|track| track.bytes).sum::<u64>();
+            video.written.path = paths.next().unwrap_or_default();
+            return Ok(());
         }
 
         let scratch = TempDir::with_prefix_in(".vsctl-", self.root)
@@ -371,7 +413,7 @@ impl Exporter<'_> {
         let mut files = Vec::new();
         for track in tracks {
             let path = scratch.path().join(files.len().to_string());
-            self.download(reader, track, &path).await?;
+            self.download(reader, track, &path, &self.context.ui.progress_reporter()).await?;
             files.push(LocalTrack { path, language: track.language.clone() });
         }
         let joined = scratch.path().join(&as_mp4.file_name);
@@ -382,16 +424,17 @@ impl Exporter<'_> {
         })?;
 
         let content = content_of(&joined).await?;
-        let path = match self.taken.take(paths, content).await {
+        video.written.sha256 = content.sha256.to_string();
+        video.written.path = match self.taken.take(paths, content).await {
             Destination::Present(path) => path,
             Destination::Free(path) => {
                 create_parent(&path)?;
                 fs::rename(&joined, &path).map_err(|error| file_error(&path, "write", &error))?;
-                self.written_bytes += content.bytes;
+                video.bytes += content.bytes;
                 path
             }
         };
-        Ok((path, content.sha256.to_string()))
+        Ok(())
     }
 
     async fn download(
@@ -399,12 +442,12 @@ impl Exporter<'_> {
         reader: &Arc<VideoReader>,
         track: &Track,
         path: &Path,
+        progress: &ProgressReporter,
     ) -> Result<(), Failure> {
         create_parent(path)?;
-        let progress = self.context.ui.progress_reporter();
         let task = &progress.task(&format!("{} {}", self.position, reader.manifest().video.title));
 
-        let source = TrackSource { connector: self.context.connector(), reader, track, task };
+        let source = TrackSource { client: self.context.chunks(), reader, track, task };
         let part_suffix = &format!(".{}.part", track.sha256.short());
         let written = file::to_file(
             source,

@@ -262,6 +262,11 @@ impl From<v1::DayViews> for SavedDay {
 }
 
 impl Record {
+    /// The length of all its files.
+    pub(crate) fn bytes(&self) -> u64 {
+        self.files.iter().map(|file| file.bytes).sum()
+    }
+
     /// Returns whom its files belong to, if it is a [pack](vs_library::kept) and no video.
     pub fn pack(&self) -> Option<&Pack> {
         self.own.facts.known.kept.as_ref()?.pack.as_ref()
@@ -628,11 +633,20 @@ impl Backup {
 
     /// Writes a record. The files that it names must be durable already.
     pub async fn save(&mut self, record: Record) -> Result<(), Failure> {
-        write_checked(self, &self.record_path(record.id), RECORD_KEY, &record, FileMode::Usual)
-            .await?;
+        self.write_record(&record).await?;
+        self.list_record(record);
+        Ok(())
+    }
+
+    /// The first half of [`Self::save`], which may run for several videos at once.
+    pub(crate) async fn write_record(&self, record: &Record) -> Result<(), Failure> {
+        write_checked(self, &self.record_path(record.id), RECORD_KEY, record, FileMode::Usual).await
+    }
+
+    /// The second half of [`Self::save`].
+    pub(crate) fn list_record(&mut self, record: Record) {
         self.unreadable.remove(&record.id);
         self.records.insert(record.id, record);
-        Ok(())
     }
 
     /// Deletes records. The caller deletes their files afterwards, so that no record names a file

@@ -12,13 +12,10 @@ use std::{
 
 use bytes::{Bytes, BytesMut};
 use futures::{StreamExt, TryStreamExt, stream};
-use vs_client::{
-    connect::chunk::ChunkClient,
-    s3::{
-        backup_marker::BACKUP_MARKER_KEY,
-        bucket::retry,
-        multipart::{PARTS_MAX, PORTABLE_PARTS_MAX, SentPart, Upload},
-    },
+use vs_client::s3::{
+    backup_marker::BACKUP_MARKER_KEY,
+    bucket::retry,
+    multipart::{PARTS_MAX, PORTABLE_PARTS_MAX, SentPart, Upload},
 };
 use vs_core::{
     bucket::{Store, StoreError},
@@ -270,19 +267,18 @@ impl<'a> Sender<'a> {
 
 /// Reads a track from the library, and hands it on in parts of one size. The last may be shorter.
 pub(super) async fn for_each_part(
-    TrackSource { connector, reader, track, task }: TrackSource<'_>,
+    TrackSource { client, reader, track, task }: TrackSource<'_>,
     part_bytes: usize,
     mut store: impl AsyncFnMut(Bytes) -> Result<(), Failure>,
 ) -> Result<(), Failure> {
     task.start_stage("sending", &track.name, 0, track.bytes, "bytes");
-    let client = ChunkClient::new(connector);
     let mut waiting = BytesMut::from(&track.init[..]);
     let mut stored_bytes = 0;
 
     for (no, _) in (0..).zip(&track.parts) {
         let part = reader.part(&track.name, no).await.map_err(of_library)?;
         let chunks = part.chunks().copied().collect();
-        let mut fetched = fetch_in_order(reader, part, chunks, &client);
+        let mut fetched = fetch_in_order(reader, part, chunks, client);
         while let Some(chunk) = fetched.try_next().await.map_err(of_library)? {
             waiting.extend_from_slice(&chunk);
             while waiting.len() > part_bytes {

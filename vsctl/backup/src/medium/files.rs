@@ -117,8 +117,8 @@ impl Medium {
         mode: FileMode,
     ) -> Result<(), Failure> {
         match &self.storage {
-            Storage::Folder => folder::write_file(path, text.as_bytes(), mode),
-            Storage::SealedFolder(folder) => folder.write_document(path, text, mode),
+            Storage::Folder => folder::write_document(path, text.into(), mode).await,
+            Storage::SealedFolder(folder) => folder.write_document(path, text, mode).await,
             Storage::Bucket(bucket) => bucket.write_document(path, text).await,
         }
     }
@@ -174,9 +174,7 @@ impl Medium {
     ) -> Result<(), Failure> {
         match &self.storage {
             Storage::Folder => folder::store_file(path, file.path()),
-            Storage::SealedFolder(folder) => {
-                block_in_place(|| folder.store_file(path, file.path(), content))
-            }
+            Storage::SealedFolder(folder) => folder.store_file(path, file.path(), content).await,
             Storage::Bucket(bucket) => {
                 Box::pin(bucket.store_file(path, file.path(), content)).await
             }

@@ -17,7 +17,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     text::shell_quote_path,
 };
-use vs_export::written_files::file_error;
+use vs_export::written_files::{file_error, on_thread};
 use vsctl_base::context::Context;
 use vsctl_transfer::download::{
     fetch::TrackSource,
@@ -169,6 +169,16 @@ pub(crate) fn write_file(path: &Path, bytes: &[u8], mode: FileMode) -> Result<()
     // Backups of earlier releases do not have all subfolders.
     create_folder_of(path)?;
     write_and_rename(path, bytes, mode).map_err(|error| file_error(path, "write", &error))
+}
+
+/// Like [`write_file`], and lets other files be written meanwhile.
+pub(super) async fn write_document(
+    path: &Path,
+    bytes: Vec<u8>,
+    mode: FileMode,
+) -> Result<(), Failure> {
+    let path = path.to_owned();
+    on_thread(move || write_file(&path, &bytes, mode)).await
 }
 
 /// Where a file is written before it gets its name.

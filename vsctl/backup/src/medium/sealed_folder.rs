@@ -12,7 +12,7 @@ use vs_core::{
     error::Failure,
     hash::Hasher,
 };
-use vs_export::written_files::{Content, file_error};
+use vs_export::written_files::{Content, file_error, on_thread, sync_file};
 use vsctl_transfer::download::fetch::TrackSource;
 
 use super::{
@@ -41,13 +41,14 @@ impl SealedFolder {
             .ok_or_else(|| io::Error::new(ErrorKind::InvalidData, "it cannot be decrypted"))
     }
 
-    pub(super) fn write_document(
+    pub(super) async fn write_document(
         &self,
         path: &Path,
         text: &str,
         mode: FileMode,
     ) -> Result<(), Failure> {
-        folder::write_file(path, &seal_document(&self.key, &self.name_of(path), text), mode)
+        folder::write_document(path, seal_document(&self.key, &self.name_of(path), text), mode)
+            .await
     }
 
     pub(super) async fn store_track(
@@ -59,10 +60,10 @@ impl SealedFolder {
         let mut writer = TrackWriter::begin(self, path)?;
         for_each_part(source, BLOCK_BYTES, async |block| block_in_place(|| writer.write(&block)))
             .await?;
-        block_in_place(|| writer.finish(content))
+        writer.finish(content).await
     }
 
-    pub(super) fn store_file(
+    pub(super) async fn store_file(
         &self,
         path: &Path,
         local: &Path,
@@ -74,10 +75,12 @@ impl SealedFolder {
         let mut writer = TrackWriter::begin(self, path)?;
         for _ in 0..blocks_of(content.bytes) {
             let mut block = Vec::new();
-            (&mut file).take(BLOCK_BYTES as u64).read_to_end(&mut block).map_err(unreadable)?;
-            writer.write(&block)?;
+            block_in_place(|| {
+                (&mut file).take(BLOCK_BYTES as u64).read_to_end(&mut block).map_err(unreadable)?;
+                writer.write(&block)
+            })?;
         }
-        writer.finish(content)
+        writer.finish(content).await
     }
 
     /// Returns whether the file holds this content. If so, `to` has it. It fails only if `to` does.
@@ -144,14 +147,19 @@ impl<'a> TrackWriter<'a> {
         Ok(())
     }
 
-    fn finish(self, content: Content) -> Result<(), Failure> {
-        self.part.sync_all().map_err(|error| file_error(self.path, "write", &error))?;
-        if !self.folder.decrypt(&self.part_path, &self.name, content, &mut io::sink())? {
+    async fn finish(self, content: Content) -> Result<(), Failure> {
+        sync_file(&self.part, self.path).await?;
+        let read_back =
+            || self.folder.decrypt(&self.part_path, &self.name, content, &mut io::sink());
+        if !block_in_place(read_back)? {
             let error =
                 io::Error::new(ErrorKind::InvalidData, "it was not read back as it was written");
             return Err(file_error(self.path, "write", &error));
         }
-        folder::store_file(self.path, &self.part_path)
+
+        let path = self.path.to_owned();
+        let part_path = self.part_path.clone();
+        on_thread(move || folder::store_file(&path, &part_path)).await
     }
 }
 

@@ -291,7 +291,7 @@ async fn salvage_one(
     let salvaged = {
         let task = &app.ui.progress_reporter().task(&partial.display().to_string());
         SalvagedFile::fetch(
-            TrackSource { connector: app.connector(), reader, track, task },
+            TrackSource { client: app.chunks(), reader, track, task },
             &scratch_folder(dest),
             app,
         )

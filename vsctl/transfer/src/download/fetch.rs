@@ -5,10 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures::{FutureExt, Stream, StreamExt, stream};
 use tokio_util::task::AbortOnDropHandle;
-use vs_client::{
-    connect::{Connector, chunk::ChunkClient},
-    read::reader::VideoReader,
-};
+use vs_client::{connect::chunk::ChunkClient, read::reader::VideoReader};
 use vs_core::{
     error::{ErrorCode, Failure},
     manifest::{ChunkRef, Part, Track},
@@ -21,7 +18,7 @@ pub(super) const FETCHES: usize = 4;
 /// A track in the library, and the task that shows how much of it has been read.
 #[derive(Clone, Copy, Debug)]
 pub struct TrackSource<'a> {
-    pub connector: &'a Connector,
+    pub client: &'a ChunkClient,
     pub reader: &'a Arc<VideoReader>,
     pub track: &'a Track,
     pub task: &'a ProgressTask,

@@ -16,14 +16,17 @@ use futures::TryStreamExt;
 use tracing::debug;
 use vs_client::{
     cli::{local_files::sync_name, rename::rename_no_replace},
-    connect::chunk::{ChunkCheck, ChunkClient},
+    connect::chunk::ChunkCheck,
 };
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     manifest::Track,
 };
-use vs_export::{checksum::has_content, written_files::file_error};
+use vs_export::{
+    checksum::has_content,
+    written_files::{file_error, on_thread},
+};
 
 use super::{
     fetch::{TrackSource, fetch_in_order},
@@ -110,14 +113,16 @@ pub async fn to_file(
     // Some network shares refuse to set the time, which is no reason to fail.
     let _ = file.file.set_modified(UNIX_EPOCH + Duration::from_millis(modified_ms));
 
-    file.sync()?;
+    file.sync().await?;
     file.check_length(source.track.bytes)?;
     if mode.verification == Verification::ReadBack {
         file.read_back(source.track.sha256).await?;
     }
     check_is_at(&file.file, &part)?;
-    put_in_place(&part, dest, mode.force)?;
-    Ok(())
+
+    let dest = dest.to_owned();
+    let force = mode.force;
+    Ok(on_thread(move || put_in_place(&part, &dest, force)).await?)
 }
 
 /// Renames the finished file durably, without `force` only if DEST still does not exist.
@@ -166,7 +171,7 @@ impl TrackSource<'_> {
             hasher.update(init.clone().into()).await;
         }
 
-        let chunks = ChunkClient::new(self.connector).with_check(check);
+        let chunks = self.client.clone().with_check(check);
         for no in 0..u32::try_from(self.track.parts.len()).unwrap_or(u32::MAX) {
             let part = self.reader.part(&self.track.name, no).await?;
             let mut missing: Vec<_> = part.chunks().copied().collect();

@@ -8,13 +8,13 @@ use std::{num::NonZero, sync::Arc, thread};
 
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
-use tokio::task::spawn_blocking;
-use vs_client::connect::chunk::{ChunkCheck, ChunkClient};
+use vs_client::connect::chunk::ChunkCheck;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::{hash_each, lanes},
     read::chunk_list::{ChunkList, ListedChunk},
 };
+use vs_export::written_files::on_thread;
 
 use super::{
     coverage::{Coverage, VerifiedExtent},
@@ -67,7 +67,7 @@ async fn verify_existing(
 
     let batches = list.chunks()[..inside].chunks(batch_chunks()).map(<[_]>::to_vec);
     let mut verified = stream::iter(Vec::from_iter(batches))
-        .map(|batch| on_thread(&shared, move |file| read_and_verify(file, batch)))
+        .map(|batch| with_file(&shared, move |file| read_and_verify(file, batch)))
         .buffer_unordered(concurrent_batches());
 
     while let Some(extents) = verified.try_next().await? {
@@ -84,7 +84,7 @@ async fn fetch_missing(
     coverage: &mut Coverage,
     check: ChunkCheck,
 ) -> Result<(), Failure> {
-    let client = ChunkClient::new(source.connector).with_check(check);
+    let client = source.client.clone().with_check(check);
     let shared = file.at_offsets()?;
     let mut missing = list.chunks().to_vec();
     missing.retain(|listed| !coverage.has_chunk_at(listed.bytes.start));
@@ -97,7 +97,7 @@ async fn fetch_missing(
         .map(fetch)
         .buffered(FETCHES)
         .chunks(batch_chunks())
-        .map(|batch| on_thread(&shared, move |file| write_fetched(file, batch)))
+        .map(|batch| with_file(&shared, move |file| write_fetched(file, batch)))
         .buffered(concurrent_batches());
 
     while let Some(extents) = written.try_next().await? {
@@ -167,13 +167,12 @@ fn verify(batch: &[(ListedChunk, Bytes)]) -> Vec<Option<VerifiedExtent>> {
     extents
 }
 
-async fn on_thread<T: Send + 'static>(
+async fn with_file<T: Send + 'static>(
     file: &Arc<OffsetFile>,
     work: impl FnOnce(&OffsetFile) -> Result<T, Failure> + Send + 'static,
 ) -> Result<T, Failure> {
     let file = Arc::clone(file);
-    let ended = spawn_blocking(move || work(&file)).await;
-    ended.map_err(|panic| Failure::new(ErrorCode::Internal, panic.to_string()))?
+    on_thread(move || work(&file)).await
 }
 
 fn batch_chunks() -> usize {

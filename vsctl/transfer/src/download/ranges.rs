@@ -37,12 +37,7 @@ impl RangeWriter {
             list.push(reader.part(&track.name, no).await?);
         }
 
-        Ok(Self {
-            reader: reader.clone(),
-            client: ChunkClient::new(context.connector()),
-            list,
-            last: None,
-        })
+        Ok(Self { reader: reader.clone(), client: context.chunks().clone(), list, last: None })
     }
 
     /// Creates a file, which gets its name once it is verified and durable.

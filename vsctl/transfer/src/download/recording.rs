@@ -80,7 +80,7 @@ impl Recording {
             };
             let dest = scratch.path().join(&source.name);
             let task = &context.ui.progress_reporter().task(&source.name);
-            let track = TrackSource { connector: context.connector(), reader, track: source, task };
+            let track = TrackSource { client: context.chunks(), reader, track: source, task };
             file::to_file(track, &dest, mode).await?;
         }
         join(scratch.path(), &sources).await?;

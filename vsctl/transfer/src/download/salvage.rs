@@ -4,7 +4,6 @@ use std::{fs::Permissions, io::Write, os::unix::fs::PermissionsExt, path::Path};
 
 use futures::StreamExt;
 use tempfile::NamedTempFile;
-use vs_client::connect::chunk::ChunkClient;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -38,7 +37,7 @@ impl SalvagedFile {
         folder: &Path,
         context: &Context,
     ) -> Result<Self, Failure> {
-        let TrackSource { connector, reader, track, task } = source;
+        let TrackSource { client, reader, track, task } = source;
         let failed = |error| Failure { hint: None, ..file_error(folder, "write in", &error) };
         let mut builder = tempfile::Builder::new();
         builder.suffix(UNFINISHED_SUFFIX).permissions(Permissions::from_mode(0o666));
@@ -52,17 +51,16 @@ impl SalvagedFile {
         // A node that does not answer is no gap, unless the library has given the chunks up.
         let is_given_up = reader.manifest().video.damaged && is_any_holder_away(context).await;
         let is_gap = if is_given_up { is_unreadable } else { is_damage };
-        let client = ChunkClient::new(connector);
         let mut gaps = Vec::new();
         for (no, _) in (0..).zip(&track.parts) {
             let part = reader.part(&track.name, no).await?;
             let mut fetched =
-                fetch_in_order(reader, part.clone(), part.chunks().copied().collect(), &client);
+                fetch_in_order(reader, part.clone(), part.chunks().copied().collect(), client);
             for chunk in part.chunks() {
                 let mut left = match fetched.next().await.expect("each chunk is fetched") {
                     Ok(bytes) => SalvagedChunk { bytes, gaps: Vec::new() },
                     Err(failure) if is_gap(&failure) => {
-                        reader.manifest().salvage(&client, &part, chunk, is_gap).await?
+                        reader.manifest().salvage(client, &part, chunk, is_gap).await?
                     }
                     Err(failure) => return Err(failure),
                 };

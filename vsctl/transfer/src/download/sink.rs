@@ -18,7 +18,7 @@ use vs_core::{
     hash::{Hash, Hasher},
     pool::transfer_buffer,
 };
-use vs_export::written_files::{content_of, file_error};
+use vs_export::written_files::{content_of, file_error, sync_file};
 
 /// After this many bytes the disk is told to write them, so that little is left for the last sync.
 const WRITE_BACK_BYTES: usize = 16 << 20;
@@ -115,9 +115,9 @@ impl PartFile {
     }
 
     /// Makes all of it durable.
-    pub(crate) fn sync(&mut self) -> Result<(), Failure> {
+    pub(crate) async fn sync(&mut self) -> Result<(), Failure> {
         self.end_write_back()?;
-        self.file.sync_all().map_err(|error| self.write_error(&error))
+        sync_file(&self.file, &self.path).await
     }
 
     /// Fails if another program has cut the file short, or added to it.

@@ -56,8 +56,7 @@ impl Source {
         match self {
             Self::Stored(track) => {
                 let task = &context.ui.progress_reporter().task("stdout");
-                file::to_stdout(TrackSource { connector: context.connector(), reader, track, task })
-                    .await
+                file::to_stdout(TrackSource { client: context.chunks(), reader, track, task }).await
             }
             Self::Joined(recording) => recording.to_stdout(),
         }
@@ -73,7 +72,7 @@ impl Source {
         match self {
             Self::Stored(track) => {
                 let task = &context.ui.progress_reporter().task(&dest.display().to_string());
-                let source = TrackSource { connector: context.connector(), reader, track, task };
+                let source = TrackSource { client: context.chunks(), reader, track, task };
                 file::to_file(source, dest, mode).await
             }
             Self::Joined(recording) => Ok(recording.move_to(dest, mode.force)?),
