@@ -1,12 +1,12 @@
 //! Has ffmpeg make pictures of a few fragments, or of another picture.
 
-use std::sync::Arc;
+use std::{ops::Range, slice, sync::Arc};
 
 use bytes::Bytes;
 use futures::{
     SinkExt, StreamExt, TryFutureExt, TryStreamExt,
     channel::mpsc,
-    future::{BoxFuture, try_join},
+    future::{BoxFuture, try_join, try_join_all},
     stream,
 };
 use moka::{future::Cache, policy::EvictionPolicy};
@@ -31,7 +31,7 @@ use crate::{
     videos::media::{ByteStream, Media},
 };
 
-const PROCESSES_MAX: usize = 2;
+pub(super) const PROCESSES_MAX: usize = 2;
 
 /// Makes pictures, and holds the recent ones in memory.
 #[derive(Debug)]
@@ -69,9 +69,35 @@ impl Pictures {
                 let [image] = self.convert(input_args, input, [output_args]).await?;
                 return Ok(image);
             }
+
+            // This fails if the stream refreshes its picture gradually, and so has no keyframe that a decoder takes for one.
+            if let Ok([Some(image)]) = self.thumbnails(slice::from_ref(media)).await.as_deref() {
+                return Ok(image.clone());
+            }
             self.best_frame(media, media.playable()?.picture().ok_or_else(no_picture)?).await
         };
         self.once((source.sha256, format!("{side_max}.jpg")), Box::pin(make)).await
+    }
+
+    /// The thumbnails of several videos from one run of ffmpeg. A video gets none if its early keyframe shows too little.
+    pub(super) async fn thumbnails(
+        &self,
+        videos: &[Arc<Media>],
+    ) -> Result<Vec<Option<Bytes>>, Failure> {
+        let mut inputs = Vec::new();
+        let mut output_args = Vec::new();
+        for media in videos {
+            let stream = media.playable()?.picture().ok_or_else(no_picture)?;
+            let recipe = thumbnails::early_keyframe(stream, inputs.len());
+            inputs.push((recipe.input_args, fragments(media, &stream.track, recipe.ranges)));
+            output_args.extend(recipe.output_args);
+        }
+
+        let outputs = self.run(inputs, &output_args).await?;
+        let unless_blank = |[image, brightness]: &[Bytes; 2]| {
+            (thumbnails::contrast(brightness) == CONTRAST_ENOUGH).then(|| image.clone())
+        };
+        Ok(outputs.as_chunks().0.iter().map(unless_blank).collect())
     }
 
     /// One strip of a storyboard.
@@ -135,35 +161,40 @@ impl Pictures {
         track: &Track,
         recipe: Recipe<OUTPUTS>,
     ) -> Result<[Bytes; OUTPUTS], Failure> {
-        let fragments: Vec<_> =
-            recipe.ranges.into_iter().map(|range| media.read_fragments(track, range)).collect();
-        let input = stream::iter([Ok(Retimer::new(&track.init).1)])
-            .chain(stream::iter(fragments).flatten())
-            .boxed();
-        self.convert(recipe.input_args, input, recipe.output_args).await
+        self.convert(recipe.input_args, fragments(media, track, recipe.ranges), recipe.output_args)
+            .await
     }
 
-    /// Runs ffmpeg once, and returns a picture for each of `output_args`.
+    /// Runs ffmpeg on one input, and returns a picture for each of `output_args`.
     async fn convert<const OUTPUTS: usize>(
         &self,
         input_args: &str,
-        mut input: ByteStream,
+        input: ByteStream,
         output_args: [String; OUTPUTS],
     ) -> Result<[Bytes; OUTPUTS], Failure> {
-        let _slot = self.slots.acquire().await;
-        let (mut sender, received) = mpsc::channel(0);
-        let output_args = output_args.each_ref().map(String::as_str);
-        let mut process = self.ffmpeg.start_piped(input_args, received, &output_args).await?;
+        let images = self.run(vec![(input_args, input)], &output_args).await?;
+        images.try_into().map_err(|_| no_picture())
+    }
 
-        // ffmpeg stops reading once it has the frames that it needs.
-        let feeding = async move {
-            while let Some(bytes) = input.try_next().await?
-                && sender.send(bytes).await.is_ok()
-            {}
-            Ok(())
-        };
+    /// Runs ffmpeg once on these inputs and their arguments, and returns a picture for each of `output_args`.
+    async fn run(
+        &self,
+        inputs: Vec<(&str, ByteStream)>,
+        output_args: &[String],
+    ) -> Result<Vec<Bytes>, Failure> {
+        let _slot = self.slots.acquire().await;
+        let mut pipes = Vec::new();
+        let mut feeding = Vec::new();
+        for (args, input) in inputs {
+            let (sender, received) = mpsc::channel(0);
+            pipes.push((args, received));
+            feeding.push(feed(input, sender));
+        }
+        let output_args = Vec::from_iter(output_args.iter().map(String::as_str));
+        let mut process = self.ffmpeg.start_piped(pipes, &output_args).await?;
+
         let reading = async {
-            let mut images = [const { Vec::new() }; OUTPUTS];
+            let mut images = vec![Vec::new(); output_args.len()];
             while let Some((output, bytes)) = process.read().await? {
                 images[output].extend_from_slice(&bytes);
             }
@@ -172,11 +203,24 @@ impl Pictures {
             if images.iter().any(Vec::is_empty) {
                 return Err(no_picture());
             }
-            Ok(images.map(Bytes::from))
+            Ok(images.into_iter().map(Bytes::from).collect())
         };
-
-        try_join(feeding, reading).await.map(|((), images)| images)
+        try_join(try_join_all(feeding), reading).await.map(|(_, images)| images)
     }
+}
+
+/// The init segment of a track, and the fragments in these ranges.
+fn fragments(media: &Arc<Media>, track: &Track, ranges: Vec<Range<u64>>) -> ByteStream {
+    let fragments = Vec::from_iter(ranges.into_iter().map(|it| media.read_fragments(track, it)));
+    stream::iter([Ok(Retimer::new(&track.init).1)]).chain(stream::iter(fragments).flatten()).boxed()
+}
+
+/// ffmpeg stops reading once it has the frames that it needs, which is no failure.
+async fn feed(mut input: ByteStream, mut pipe: mpsc::Sender<Bytes>) -> Result<(), Failure> {
+    while let Some(bytes) = input.try_next().await?
+        && pipe.send(bytes).await.is_ok()
+    {}
+    Ok(())
 }
 
 pub(super) fn no_picture() -> Failure {

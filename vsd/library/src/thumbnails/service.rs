@@ -1,7 +1,7 @@
 //! Finds the thumbnail of a video, and makes those of new videos ahead of time.
 
 use std::{
-    collections::BTreeSet,
+    collections::{BTreeSet, HashMap},
     sync::{
         Arc,
         atomic::{AtomicU64, Ordering::Relaxed},
@@ -10,6 +10,7 @@ use std::{
 };
 
 use bytes::Bytes;
+use futures::{StreamExt, stream};
 use tokio::task::block_in_place;
 use vs_client::connect::{Client, channel::call};
 use vs_core::{
@@ -33,7 +34,7 @@ use vsd_meta::Meta;
 
 use super::{
     files::ThumbnailFiles,
-    pictures::{Pictures, no_picture},
+    pictures::{PROCESSES_MAX, Pictures, no_picture},
 };
 use crate::videos::{lookup::PlayableVideo, media::Media, reader::NodeReader, service::Library};
 
@@ -44,6 +45,8 @@ const IDLE_PER_SCAN: u32 = 500;
 const IDLE_MAX: Duration = Duration::from_secs(30);
 /// How many thumbnails may wait for a batch of uploads to end.
 const POSTPONED_MAX: usize = 10_000;
+/// The most thumbnails of one run of ffmpeg, which holds a decoder for each.
+const RUN_VIDEOS_MAX: usize = 8;
 /// A batch counts as running for this long after its last video, if further uploads are open.
 const BATCH_GAP_MAX: Duration = Duration::from_secs(60);
 
@@ -189,7 +192,6 @@ impl Thumbnails {
     /// Makes this node's share of the thumbnails, and deletes those of purged videos, for ever.
     #[boxed]
     pub async fn run(self: Arc<Self>) {
-        let caller = Caller::Node(self.meta.node());
         let pause_min = self.meta.timing().thumbnail_scan;
         let mut pause = pause_min;
         let mut seen = self.files.kept();
@@ -212,13 +214,51 @@ impl Thumbnails {
                 continue;
             }
 
-            // One that fails here is tried again when somebody asks for it.
-            for video in std::mem::take(&mut postponed) {
-                if let Err(failure) = self.own(&caller, &video.to_string()).await {
-                    tracing::debug!(%video, %failure, "cannot make a thumbnail");
-                }
+            let videos = std::mem::take(&mut postponed);
+            let runs =
+                Vec::from_iter(videos.chunks(RUN_VIDEOS_MAX).map(|it| self.make_missing(it)));
+            stream::iter(runs).buffer_unordered(PROCESSES_MAX).count().await;
+        }
+    }
+
+    /// Makes the missing thumbnails of these videos. One that fails here is tried again when somebody asks for it.
+    async fn make_missing(&self, videos: &[VideoId]) {
+        let caller = Caller::Node(self.meta.node());
+
+        // A file that takes ffmpeg over must not get to see the frames of another owner.
+        let mut by_owner = HashMap::<_, Vec<_>>::new();
+        for video in videos {
+            if let Ok(found) = self.library.local().find_playable(&caller, &video.to_string())
+                && let Ok(source) = source_of(&found)
+                && source.kind == TrackKind::Video
+                && block_in_place(|| self.files.read(found.asset.id, &version_of(source))).is_none()
+            {
+                by_owner.entry(found.video.access.owner).or_default().push(found);
             }
         }
+        for videos in by_owner.into_values().filter(|videos| videos.len() > 1) {
+            if let Err(failure) = Box::pin(self.make_together(&videos)).await {
+                tracing::debug!(%failure, "cannot make several thumbnails in one run");
+            }
+        }
+
+        for video in videos {
+            if let Err(failure) = self.own(&caller, &video.to_string()).await {
+                tracing::debug!(%video, %failure, "cannot make a thumbnail");
+            }
+        }
+    }
+
+    async fn make_together(&self, videos: &[PlayableVideo]) -> Result<(), Failure> {
+        let open = |found| Media::open(&self.library, &self.reader, found);
+        let media = block_in_place(|| videos.iter().map(open).collect::<Result<Vec<_>, _>>())?;
+
+        for (found, jpeg) in videos.iter().zip(self.pictures.thumbnails(&media).await?) {
+            let Some(jpeg) = jpeg else { continue };
+            self.keep(found.asset.id, &version_of(source_of(found)?), &jpeg);
+            self.made.fetch_add(1, Relaxed);
+        }
+        Ok(())
     }
 
     async fn has_open_uploads(&self) -> bool {

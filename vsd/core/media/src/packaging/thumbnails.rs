@@ -7,10 +7,12 @@ use vs_core::{manifest::Track, subtitles::webvtt::timestamp};
 use super::presentation::Stream;
 
 const POSTER_AT_US: u64 = 1_000_000;
+/// The last keyframe up to this time is tried first. Many cameras write one a little after each second.
+const KEYFRAME_BY_US: u64 = 1_500_000;
 /// Where else a poster is looked for, in percent of the length.
 const LATER_POSTER_PERCENTS: [u64; 4] = [10, 25, 50, 75];
 /// Caches ask again for a poster whose tag has changed. Raise this when another frame is chosen.
-pub const POSTER_REVISION: u8 = 2;
+pub const POSTER_REVISION: u8 = 3;
 /// Smaller differences of brightness are noise.
 const CONTRAST_STEP: u8 = 8;
 /// No later frame is looked at once one has this [`contrast`].
@@ -40,8 +42,8 @@ pub struct Recipe<const OUTPUTS: usize> {
     pub output_args: [String; OUTPUTS],
 }
 
-/// The pictures that may become the poster, the best first: the one that is shown a second after
-/// the first, and later ones in case that is blank.
+/// The pictures that may become the poster if the [`early_keyframe`] shows too little, the best first: the
+/// one that is shown a second after the first, and later ones in case that is blank.
 ///
 /// The outputs of each are the JPEG and its brightness for [`contrast`]. One run makes both, because
 /// ffmpeg takes longer to start than to make either.
@@ -54,6 +56,18 @@ pub fn poster_candidates(stream: &Stream) -> Vec<Recipe<2>> {
     let later = LATER_POSTER_PERCENTS.map(|percent| length_us / 100 * percent);
     let times = std::iter::once(early_us).chain(later.into_iter().filter(|us| *us > early_us));
     times.map(|us| picture_at(stream, first_us + us)).collect()
+}
+
+/// The usual poster, for the input with this number. It needs no other frame decoded, so one run of ffmpeg can make it
+/// for several videos. Its outputs are those of the [`poster_candidates`].
+#[must_use]
+pub fn early_keyframe(stream: &Stream, input: usize) -> Recipe<2> {
+    let (_, key_us) = stream.bytes_for(stream.boundaries[0].time_us + KEYFRAME_BY_US);
+    Recipe {
+        ranges: vec![stream.bytes_for(key_us).0],
+        input_args: "-threads 1 -skip_frame nokey -f mp4",
+        output_args: poster_outputs(&stream.track, input, "setpts=0"),
+    }
 }
 
 /// How much a picture shows, from 0 for a blank one to [`CONTRAST_ENOUGH`]. The brightest and the
@@ -78,14 +92,19 @@ fn picture_at(stream: &Stream, at_us: u64) -> Recipe<2> {
         "setpts=PTS-STARTPTS,tpad=stop=-1:stop_mode=clone,fps=25,trim=start={}us",
         at_us - key_us
     );
-    let scale = scale(&stream.track, POSTER_SIDE_MAX);
-    let graph = format!("[0:v]{select},{scale},split[poster][copy];[copy]{BRIGHTNESS}[brightness]");
-
-    let output_args = [
-        format!("-filter_complex {graph} -map [poster] {JPEG}"),
-        format!("-map [brightness] {RAW}"),
-    ];
+    let output_args = poster_outputs(&stream.track, 0, &select);
     Recipe { ranges: vec![bytes], input_args: "-f mp4", output_args }
+}
+
+/// The arguments for the JPEG and the brightness of the first frame that the filters `select` let through.
+fn poster_outputs(track: &Track, input: usize, select: &str) -> [String; 2] {
+    let scale = scale(track, POSTER_SIDE_MAX);
+    let poster = format!("[poster{input}]");
+    let brightness = format!("[brightness{input}]");
+    let graph =
+        format!("[{input}:v]{select},{scale},split{poster}[copy];[copy]{BRIGHTNESS}{brightness}");
+
+    [format!("-filter_complex {graph} -map {poster} {JPEG}"), format!("-map {brightness} {RAW}")]
 }
 
 /// The input and output arguments of ffmpeg that make a JPEG of an uploaded picture, with no side
