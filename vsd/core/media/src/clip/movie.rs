@@ -385,9 +385,14 @@ impl MovieTrack {
             (None, _) => (stored_flags, words(&[0, 0])),
         };
 
-        let identity = words(&[VERSION_1 | flags, 0, 0, 0, 0, id, 0]);
-        let duration_us = self.span_us(kept).end.to_be_bytes();
-        Some(boxed(b"tkhd", &[&identity, &duration_us, &[0; 8], &mixing, shape]))
+        let duration_us = self.span_us(kept).end;
+        let head = match short(duration_us) {
+            Some(duration_us) => words(&[flags, 0, 0, id, 0, duration_us]),
+            None => {
+                words(&[&[VERSION_1 | flags, 0, 0, 0, 0, id, 0][..], &halves(duration_us)].concat())
+            }
+        };
+        Some(boxed(b"tkhd", &[&head, &[0; 8], &mixing, shape]))
     }
 
     fn stbl(&self, stsd: &[u8], kept: KeptRange, data_at: u64) -> Option<Vec<u8>> {
@@ -448,9 +453,24 @@ fn counted(kind: &[u8; 4], fields: &[u32], count: usize, rows: &[u8]) -> Vec<u8>
     boxed(kind, &[&words(fields), &words(&[word(count)]), rows])
 }
 
-/// How `mvhd` and `mdhd` begin: with dates and a duration of 64 bits.
+/// A duration as a box of version 0 has it, if it fits. Our remuxer reads only that version, and is faster than ffmpeg.
+fn short(duration: u64) -> Option<u32> {
+    i32::try_from(duration).ok().map(i32::cast_unsigned)
+}
+
+/// A duration as a box of version 1 has it.
+fn halves(duration: u64) -> [u32; 2] {
+    [word(duration >> 32), word(duration & u64::from(u32::MAX))]
+}
+
+/// How `mvhd` and `mdhd` begin.
 fn timing(created: u32, timescale: u32, duration: u64) -> Vec<u8> {
-    [&words(&[VERSION_1, 0, created, 0, created, timescale])[..], &duration.to_be_bytes()].concat()
+    match short(duration) {
+        Some(duration) => words(&[0, created, created, timescale, duration]),
+        None => words(
+            &[&[VERSION_1, 0, created, 0, created, timescale][..], &halves(duration)].concat(),
+        ),
+    }
 }
 
 /// The edit list that delays a track until its span begins. It is empty for one that begins at once.
@@ -460,10 +480,15 @@ fn late_start(span_us: &std::ops::Range<u64>) -> Vec<u8> {
     if span_us.start == 0 {
         return Vec::new();
     }
-    let halves = |us: u64| [word(us >> 32), word(us & u64::from(u32::MAX))];
-    let empty = [&halves(span_us.start)[..], &[NO_MEDIA, NO_MEDIA, ONE]].concat();
-    let whole = [&halves(span_us.end - span_us.start)[..], &[0, 0, ONE]].concat();
-    boxed(b"edts", &[&table(b"elst", &[&[VERSION_1, 2][..], &empty, &whole].concat())])
+    let length_us = span_us.end - span_us.start;
+    let fields = match short(span_us.start).zip(short(length_us)) {
+        Some((delay_us, length_us)) => vec![0, 2, delay_us, NO_MEDIA, ONE, length_us, 0, ONE],
+        None => {
+            let empty = [&halves(span_us.start)[..], &[NO_MEDIA, NO_MEDIA, ONE]].concat();
+            [&[VERSION_1, 2][..], &empty, &halves(length_us), &[0, 0, ONE]].concat()
+        }
+    };
+    boxed(b"edts", &[&table(b"elst", &fields)])
 }
 
 /// Three letters of ISO 639-2, with five bits each.

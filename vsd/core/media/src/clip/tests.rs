@@ -171,7 +171,7 @@ fn the_leading_pictures_of_an_open_gop_are_left_out_and_the_picture_begins_late(
     assert_eq!((audio.first(), audio.len()), (Some(&2_000_000), 100));
 
     let elst = [b"moov", b"trak", b"edts", b"elst"].into_iter().try_fold(&file[..], find);
-    assert_eq!(elst.map(|edits| &edits[8..16]), Some(&200_000u64.to_be_bytes()[..]));
+    assert_eq!(elst.map(|edits| &edits[8..12]), Some(&200_000u32.to_be_bytes()[..]));
 }
 
 proptest! {
