@@ -399,3 +399,25 @@ fn three_nodes_hold_three_replicas_and_any_one_of_them_is_enough() {
     cluster.assert_replicas_agree();
     cluster.assert_raft_safety();
 }
+
+#[test]
+fn only_a_leader_whose_port_is_closed_is_replaced_before_the_election_timeout() {
+    let settings = ["metadata.election_timeout=2s", "log.level=info"];
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &settings);
+    cluster.await_voters();
+    let has_hurried = |cluster: &Cluster| {
+        cluster.all().into_iter().any(|at| cluster.node(at).log().contains("port is closed"))
+    };
+
+    let frozen = cluster.await_leader();
+    cluster.freeze(frozen);
+    cluster.await_leader_among(&cluster.others(frozen));
+    cluster.thaw(frozen);
+    assert!(!has_hurried(&cluster));
+
+    let killed = cluster.await_leader();
+    cluster.kill(killed);
+    cluster.await_leader_among(&cluster.others(killed));
+    assert!(has_hurried(&cluster));
+    cluster.assert_raft_safety();
+}

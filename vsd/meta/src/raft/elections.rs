@@ -3,7 +3,8 @@
 //! openraft's timeouts are fixed, but these grow on a busy machine
 //! ([`vsd_core_state::raft::election`]), and a node that is alone rests without any timer. A node
 //! starts an election only after a majority would vote for it (Raft dissertation, 9.6), so that a
-//! node that was cut off deposes nobody, and a leader that stops transfers leadership.
+//! node that was cut off deposes nobody, and a leader that stops transfers leadership. A node need
+//! not wait for its timeout if the port of its leader is closed.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -32,6 +33,8 @@ const SINGLE_VOTER_RETRY: Duration = Duration::from_millis(50);
 const CAMPAIGN_ATTEMPTS: usize = 5;
 /// How much later than this node another may have heard the old leader.
 const LEASE_MARGIN: Duration = Duration::from_millis(20);
+/// When the leader's port is closed, the voters campaign this long after one another, so that they do not split the votes.
+const CAMPAIGN_STAGGER: Duration = Duration::from_millis(40);
 /// How long a transfer of leadership may take: longer than the first campaign with the longest
 /// `metadata.election_timeout`.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
@@ -77,10 +80,14 @@ impl Elections {
         let mut campaigned_term = None;
         loop {
             self.leadership.poller().wait_while_resting().await;
+            let mut has_won_pre_vote = false;
             if self.is_sole_voter() && self.can_campaign() {
                 tokio::time::sleep(SINGLE_VOTER_RETRY).await;
             } else {
-                self.leadership.wait_for_election_timeout().await;
+                tokio::select! {
+                    () = self.leadership.wait_for_election_timeout() => {}
+                    () = self.wait_for_early_pre_vote() => has_won_pre_vote = true,
+                }
             }
 
             let metrics = self.leadership.metrics();
@@ -92,7 +99,7 @@ impl Elections {
                 self.leadership.record_failed_election();
             }
 
-            if self.can_campaign() && self.wins_pre_vote().await {
+            if self.can_campaign() && (has_won_pre_vote || self.wins_pre_vote().await) {
                 campaigned_term = Some(metrics.current_term + 1);
                 if self.raft.trigger().elect(false).await.is_err() {
                     return;
@@ -100,6 +107,37 @@ impl Elections {
             }
             self.leadership.reset_election_timer();
         }
+    }
+
+    /// Returns once the leader's lease has ended, its port is closed, and a majority would vote for this node. A pre-vote
+    /// that is lost here leaves the election timer as it is.
+    async fn wait_for_early_pre_vote(&self) {
+        loop {
+            let lease = self.leader_lease + LEASE_MARGIN;
+            self.leadership.wait_for_silence(lease).await;
+
+            if let CurrentLeader::Other(leader) = self.leadership.current_leader() {
+                let turn = CAMPAIGN_STAGGER * self.voters_before_this_one(leader);
+                self.leadership.wait_for_silence(lease + turn).await;
+
+                if self.leadership.current_leader() == CurrentLeader::Other(leader)
+                    && self.can_campaign()
+                    && self.peers.refuses_connections(leader).await
+                    && self.wins_pre_vote().await
+                {
+                    tracing::info!(%leader, "the leader's port is closed; starting an election");
+                    return;
+                }
+            }
+            tokio::time::sleep(self.heartbeat_interval).await;
+        }
+    }
+
+    /// Counts the voters with a lower id, except for the leader.
+    fn voters_before_this_one(&self, leader: NodeId) -> u32 {
+        let voters = BTreeSet::from_iter(self.voters().into_iter().flatten());
+        let earlier = voters.range(..self.leadership.node().0).filter(|voter| **voter != leader.0);
+        u32::try_from(earlier.count()).unwrap_or(0)
     }
 
     /// Logs every leader, and counts the elections.

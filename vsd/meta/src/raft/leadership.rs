@@ -317,6 +317,21 @@ impl Leadership {
         self.heard().election.record_failed_election(self.now_ms());
     }
 
+    /// Waits until this node has not heard a leader for this long, and has not voted either.
+    pub(crate) async fn wait_for_silence(&self, silence: Duration) {
+        loop {
+            let due_ms = self.last_contact_ms() + millis(silence);
+            match due_ms.saturating_sub(self.now_ms()) {
+                0 => return,
+                left_ms => tokio::time::sleep(Duration::from_millis(left_ms)).await,
+            }
+        }
+    }
+
+    fn last_contact_ms(&self) -> u64 {
+        self.heard().election.last_contact_ms()
+    }
+
     /// Returns when the election timer has run out.
     pub(crate) async fn wait_for_election_timeout(&self) {
         loop {

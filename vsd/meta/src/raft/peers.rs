@@ -301,6 +301,13 @@ impl Peers {
         Ok(link)
     }
 
+    /// Whether the machine of a node refuses connections to it, as it does once the process has ended.
+    pub(crate) async fn refuses_connections(&self, node: NodeId) -> bool {
+        let Some(addr) = self.addr(node) else { return false };
+        let connected = tokio::time::timeout(CONNECT_TIMEOUT, connect(&addr, self.0.from)).await;
+        matches!(connected, Ok(Err(error)) if error.kind() == io::ErrorKind::ConnectionRefused)
+    }
+
     /// Calls a node.
     pub async fn call<Q, A, F>(
         &self,

@@ -150,6 +150,12 @@ impl ElectionTimer {
         self.due_ms = now_ms.saturating_add(min_ms).saturating_add(random % range_ms);
     }
 
+    /// When this node last heard a leader, or voted.
+    #[must_use]
+    pub fn last_contact_ms(&self) -> u64 {
+        self.last_contact_ms
+    }
+
     /// When the current timeout ends.
     #[must_use]
     pub fn deadline_ms(&self) -> u64 {
