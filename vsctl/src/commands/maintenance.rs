@@ -399,9 +399,11 @@ fn print_dry_run(
                 let seconds = Duration::from_secs(status.bytes_total.div_ceil(rate.max(1)));
                 let about = duration_in_words(seconds);
                 let rate = human_bytes(rate);
+                let idle =
+                    if status.may_use_idle_disk { ", and less if the disk is idle" } else { "" };
                 app.ui.plan(&format!(
                     "plan: check {chunks} chunks, {size}, on {node} {dir} at {rate}/s: about \
-                     {about}"
+                     {about}{idle}"
                 ));
             }
         }

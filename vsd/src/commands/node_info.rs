@@ -1,7 +1,7 @@
 //! What a running node tells the leader of itself with each heartbeat.
 
 use std::{
-    sync::{Arc, Weak},
+    sync::{Arc, OnceLock, Weak},
     time::Instant,
 };
 
@@ -14,7 +14,7 @@ use vsd_base::config::Config;
 use vsd_cluster::{disks::keeper::DiskKeeper, journal::given_up::keeper::GivenUpKeeper};
 use vsd_core_media::encode::transcript::Transcriber;
 use vsd_core_state::meta::table::Role;
-use vsd_library::encode::whisper::Whisper;
+use vsd_library::{encode::whisper::Whisper, videos::usage::Usage};
 use vsd_live::presence::Presence;
 use vsd_meta::service::cluster_view::NodeInfoSource;
 use vsd_store::storage::{key_file::key_file, reserve::MetaReserve, store::ChunkStore};
@@ -29,12 +29,14 @@ pub(super) struct Reporters {
     pub(super) presence: Arc<Presence>,
     pub(super) failed_checks: FailedChecks,
     pub(super) local_users: Arc<LocalUsers>,
+    /// It is set when the library starts, which is after the first reports.
+    pub(super) usage: Arc<OnceLock<Weak<Usage>>>,
 }
 
 /// What this node reports of its disks and roles.
 pub(super) fn local_node_info(
     store: &Arc<ChunkStore>,
-    Reporters { disks, given_up, presence, failed_checks, local_users }: Reporters,
+    Reporters { disks, given_up, presence, failed_checks, local_users, usage }: Reporters,
     reserve: &Arc<MetaReserve>,
     gate: Weak<Gate>,
     config: &Config,
@@ -94,6 +96,7 @@ pub(super) fn local_node_info(
             transcribes: is_worker && whisper.is_installed(),
             rtmp_server: presence.rtmp_server(),
             viewers: presence.viewers(),
+            has_viewers: usage.get().and_then(Weak::upgrade).is_some_and(|it| it.has_viewers()),
             file_systems: store
                 .dirs()
                 .iter()

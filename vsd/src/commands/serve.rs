@@ -341,6 +341,7 @@ impl RunningNode {
             presence: Arc::default(),
             failed_checks: FailedChecks::default(),
             local_users: gate.logins.local_users.clone(),
+            usage: Arc::default(),
         };
         let info =
             local_node_info(&store, reporters.clone(), reserve, Arc::downgrade(gate), config);

@@ -57,7 +57,7 @@ pub(super) fn start_services(
     let Parts {
         meta,
         store,
-        reporters: Reporters { disks, given_up, presence, failed_checks, local_users },
+        reporters: Reporters { disks, given_up, presence, failed_checks, local_users, usage },
         maintenance,
         disk_manager,
         host,
@@ -70,6 +70,7 @@ pub(super) fn start_services(
     let id = meta.node();
 
     let library = Library::start(meta.clone(), host.clone(), &config.node);
+    usage.get_or_init(|| Arc::downgrade(&library.usage));
     let tiers = TierReader::new(config, host.clone(), key.clone());
     let reader = Arc::new(NodeReader::new(store.clone(), tiers, chunks, chunk_cache_bytes(config)));
 

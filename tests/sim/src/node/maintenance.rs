@@ -19,8 +19,12 @@ use super::store::{Dir, READ_MAX, Store};
 use crate::{machine::Drive, world::World};
 
 /// The daemon checks every chunk within 30 days, a case within a part of its length.
-const SCRUB: ScrubConfig =
-    ScrubConfig { interval_ms: 120_000, bytes_per_s: 64 << 20, hours: ScrubHours::WHOLE_DAY };
+const SCRUB: ScrubConfig = ScrubConfig {
+    interval_ms: 120_000,
+    bytes_per_s: 64 << 20,
+    may_use_idle_disk: false,
+    hours: ScrubHours::WHOLE_DAY,
+};
 const COMPACT: CompactionConfig = CompactionConfig { garbage_percent: 30 };
 /// Bytes that are moved in one write.
 const MOVE_BYTES: u64 = 8 << 10;

@@ -346,7 +346,7 @@ impl Findings {
         self.check_percent("storage.warn_percent", storage.warn_percent);
         self.check_percent("storage.compact_garbage_percent", storage.compact_garbage_percent);
         for (key, rate) in [
-            ("storage.scrub_rate", storage.scrub_rate),
+            ("storage.scrub_rate", storage.paced_scrub_rate()),
             ("storage.compact_rate", storage.compact_rate),
         ] {
             let why = format!("must be at least {}/s", ByteSize(MAINTENANCE_RATE_MIN));

@@ -15,7 +15,7 @@ use vsd_core_engine::{copies::dirs::Copies, maintenance::ScrubHours};
 use vsd_core_state::meta::table::{NodeSpec, Role};
 
 use super::disks::{DiskRecord, DiskSources};
-use super::units::{ByteRate, ByteSize, HumanDuration};
+use super::units::{ByteRate, ByteSize, HumanDuration, RateOrAuto};
 use crate::system::{REACHABLE_HOST, host_name};
 
 /// Everything that can be configured.
@@ -122,7 +122,7 @@ pub struct StorageConfig {
     pub gather: bool,
     pub warn_percent: u8,
     pub full_percent: u8,
-    pub scrub_rate: ByteRate,
+    pub scrub_rate: RateOrAuto,
     pub scrub_interval: HumanDuration,
     pub scrub_hours: ScrubHours,
     pub compact_rate: ByteRate,
@@ -137,6 +137,15 @@ pub struct StorageConfig {
 }
 
 impl StorageConfig {
+    /// The rate of a scrub that may not use the whole disk.
+    #[must_use]
+    pub fn paced_scrub_rate(&self) -> ByteRate {
+        match self.scrub_rate {
+            RateOrAuto::Auto => ByteRate(10 << 20),
+            RateOrAuto::Fixed(rate) => rate,
+        }
+    }
+
     pub fn copies(&self) -> Copies {
         match self.copies {
             0 => Copies::Unset,
@@ -476,7 +485,7 @@ impl Default for StorageConfig {
             gather: false,
             warn_percent: 85,
             full_percent: 95,
-            scrub_rate: ByteRate(10 << 20),
+            scrub_rate: RateOrAuto::Auto,
             scrub_interval: HumanDuration(Duration::from_secs(14 * 86_400)),
             scrub_hours: ScrubHours::NIGHT,
             compact_rate: ByteRate(20 << 20),

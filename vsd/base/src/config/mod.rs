@@ -26,4 +26,4 @@ pub use keys::{is_safe_url, node_spec, parse_network};
 pub use load::environment;
 pub use load::{ConfigSources, env_var_name};
 pub use setup::RememberedSetup;
-pub use units::{ByteRate, ByteSize, HumanDuration};
+pub use units::{ByteRate, ByteSize, HumanDuration, RateOrAuto};

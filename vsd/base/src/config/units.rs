@@ -13,6 +13,13 @@ pub struct ByteSize(pub u64);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ByteRate(pub u64);
 
+/// A rate that somebody has set, or `auto`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RateOrAuto {
+    Auto,
+    Fixed(ByteRate),
+}
+
 /// A duration, written with a unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct HumanDuration(pub Duration);
@@ -41,6 +48,24 @@ impl Serialize for ByteRate {
 impl<'de> Deserialize<'de> for ByteRate {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         unit::parse_rate(&String::deserialize(deserializer)?).map(Self).map_err(D::Error::custom)
+    }
+}
+
+impl Serialize for RateOrAuto {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self {
+            Self::Auto => serializer.serialize_str("auto"),
+            Self::Fixed(rate) => rate.serialize(serializer),
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for RateOrAuto {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        match String::deserialize(deserializer)?.as_str() {
+            "auto" => Ok(Self::Auto),
+            rate => unit::parse_rate(rate).map(ByteRate).map(Self::Fixed).map_err(D::Error::custom),
+        }
     }
 }
 

@@ -184,6 +184,14 @@ impl NodeHost for DaemonHost {
         Arc::new(self.meta.cluster_view())
     }
 
+    fn may_have_viewers(&self) -> bool {
+        let cluster = self.meta.watch_cluster_state().borrow().clone();
+        let up = cluster.nodes.iter().filter(|node| node.status().is_up());
+        up.map(|node| node.report.as_ref()).any(|report| {
+            report.is_none_or(|it| it.has_viewers || it.viewers.values().any(|count| *count > 0))
+        })
+    }
+
     fn leader_term(&self) -> Option<LeaderTerm> {
         self.meta.leader_term()
     }

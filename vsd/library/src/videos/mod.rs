@@ -49,7 +49,7 @@ pub(crate) mod tracks;
 pub mod transcripts;
 pub mod unfinished;
 pub mod unstored_chunks;
-pub(crate) mod usage;
+pub mod usage;
 pub mod view_history;
 mod views;
 mod watching;

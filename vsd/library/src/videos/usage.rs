@@ -6,7 +6,7 @@
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex},
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 use tokio::{
@@ -23,6 +23,8 @@ use super::positions::LAST_COMMIT_TIMEOUT;
 const GATHER: Duration = Duration::from_secs(10);
 /// The most that one report adds. Players report every ten seconds.
 const REPORT_MS_MAX: u64 = 30_000;
+/// Nobody watches any more after this long without a report or a served byte.
+const VIEWING_OVER_AFTER: Duration = Duration::from_secs(30);
 
 /// The sums that are not committed yet.
 #[derive(Debug)]
@@ -31,6 +33,7 @@ pub struct Usage {
     watched_ms: Mutex<BTreeMap<VideoId, u64>>,
     served_bytes: Mutex<BTreeMap<VideoId, u64>>,
     has_reports: Notify,
+    last_report: Mutex<Option<Instant>>,
 }
 
 impl Usage {
@@ -40,6 +43,7 @@ impl Usage {
             watched_ms: Mutex::default(),
             served_bytes: Mutex::default(),
             has_reports: Notify::new(),
+            last_report: Mutex::default(),
         }
     }
 
@@ -47,14 +51,24 @@ impl Usage {
     pub(super) fn add_played(&self, video: VideoId, played_ms: u64) {
         if played_ms > 0 {
             *lock(&self.watched_ms).entry(video).or_default() += played_ms.min(REPORT_MS_MAX);
-            self.has_reports.notify_one();
+            self.note_report();
         }
     }
 
     /// Counts bytes that a gateway has sent of a video that exists.
     pub fn add_served(&self, video: VideoId, bytes: u64) {
         *lock(&self.served_bytes).entry(video).or_default() += bytes;
+        self.note_report();
+    }
+
+    fn note_report(&self) {
+        *lock(&self.last_report) = Some(Instant::now());
         self.has_reports.notify_one();
+    }
+
+    /// Whether somebody seems to watch a video through this node.
+    pub fn has_viewers(&self) -> bool {
+        lock(&self.last_report).is_some_and(|at| at.elapsed() < VIEWING_OVER_AFTER)
     }
 
     /// Commits what is waiting, for ever.

@@ -225,7 +225,10 @@ fn scrub_status(worker: &MaintenanceWorker) -> v1::CareStatus {
             "waiting for storage.scrub_hours ({hours}); run `vsctl scrub start` to scrub now"
         ));
     }
-    if status.is_rate_raised {
+    if status.is_unlimited {
+        let rate = human_bytes(status.bytes_per_s_max);
+        notes.push(format!("reading at full speed; it slows to {rate}/s while videos are played"));
+    } else if status.is_rate_raised {
         let rate = human_bytes(status.bytes_per_s_max);
         notes.push(format!(
             "storage.scrub_rate is too low to check every chunk within 30 days: raised to {rate}/s"
@@ -255,6 +258,7 @@ fn scrub_status(worker: &MaintenanceWorker) -> v1::CareStatus {
         next_at_ms: status.next_in.map(due_at_ms),
         damaged: status.damaged,
         notes,
+        may_use_idle_disk: status.may_use_idle_disk,
     }
 }
 

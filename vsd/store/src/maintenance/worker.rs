@@ -10,7 +10,7 @@ mod tests;
 use std::{
     collections::BTreeMap,
     io,
-    sync::{Arc, Condvar, Mutex, PoisonError},
+    sync::{Arc, Condvar, Mutex, PoisonError, atomic::Ordering::Relaxed},
     thread::{self, JoinHandle},
     time::{Duration, Instant},
 };
@@ -281,6 +281,10 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
         (self.dir().stats(), self.dir().is_lost())
     }
 
+    fn foreground_reads(&self) -> u64 {
+        self.dir().counters.gets.load(Relaxed)
+    }
+
     async fn read_chunks<T: Send>(&self, ask: impl FnOnce(&EngineReader<D>) -> T + Send) -> T {
         self.dir().block_until_idle();
         let _call = self.dir().begin_call();
@@ -426,7 +430,8 @@ pub fn maintenance_config(storage: &config::StorageConfig) -> MaintenanceConfig 
     MaintenanceConfig {
         scrub: ScrubConfig {
             interval_ms,
-            bytes_per_s: storage.scrub_rate.0,
+            bytes_per_s: storage.paced_scrub_rate().0,
+            may_use_idle_disk: storage.scrub_rate == config::RateOrAuto::Auto,
             hours: storage.scrub_hours,
         },
         compact: CompactionConfig { garbage_percent: storage.compact_garbage_percent },

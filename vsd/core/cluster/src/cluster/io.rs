@@ -306,6 +306,11 @@ pub trait NodeHost: ChunkSource {
     /// The state of the cluster as far as this node knows.
     fn cluster_view(&self) -> Arc<ClusterView>;
 
+    /// Whether somebody may be watching a video through any node.
+    fn may_have_viewers(&self) -> bool {
+        true
+    }
+
     /// The term in which this node leads; none when it does not.
     fn leader_term(&self) -> Option<LeaderTerm>;
 

@@ -32,7 +32,7 @@ use vs_core::{
 };
 use vsd_core_state::meta::{
     Command, TableError, TierCommand,
-    table::{AssetRecord, JobKind, JobRecord, JobState, PendingVersion, Response},
+    table::{AssetRecord, JobKind, JobRecord, JobState, PendingVersion, Response, SettingName},
 };
 
 use super::{
@@ -507,8 +507,20 @@ impl<S: NodeHost> Migration<'_, S> {
     /// Waits for repairs, and until `repair.rate` allows reading this many stored bytes.
     pub(super) async fn pace_read(&self, bytes: u64) -> Result<(), Failure> {
         self.wait_for_repairs().await?;
-        self.repairer.acquire_quota(bytes / FOUND_COST_DIVISOR, &self.context).await;
+        self.acquire_quota(bytes / FOUND_COST_DIVISOR).await;
         Ok(())
+    }
+
+    /// Waits until `repair.rate` allows this many bytes. A scheme that a person has chosen does not wait for the default
+    /// rate while nobody is watching.
+    async fn acquire_quota(&self, bytes: u64) {
+        let host = &self.repairer.host;
+        let is_requested = self.asset.redundancy.scheme().map(Goal::Scheme) == Some(self.goal);
+        let set_rate = host.local_state().view().explicit_setting(SettingName::RepairRate);
+
+        if !is_requested || !matches!(set_rate, Ok(None)) || host.may_have_viewers() {
+            self.repairer.acquire_quota(bytes, &self.context).await;
+        }
     }
 
     /// Writes every member of a group to its location, unless an intact replica is there.
@@ -567,13 +579,11 @@ impl<S: NodeHost> Migration<'_, S> {
         let started_at = host.now();
         loop {
             if host.query_chunks(query, &[chunk.hash]).await == [ReplicaState::Stored] {
-                self.repairer
-                    .acquire_quota(u64::from(chunk.bytes) / FOUND_COST_DIVISOR, &self.context)
-                    .await;
+                self.acquire_quota(u64::from(chunk.bytes) / FOUND_COST_DIVISOR).await;
                 return Ok(());
             }
 
-            self.repairer.acquire_quota(chunk.bytes.into(), &self.context).await;
+            self.acquire_quota(chunk.bytes.into()).await;
             match host.put_chunk(node, asset, chunk.hash, bytes.clone(), terms, PUT_TIMEOUT).await {
                 Ok(()) => break,
                 Err(PutError::Failed(_)) if self.repairer.since(started_at) < retry_budget => {

@@ -64,6 +64,7 @@ struct TestClusterInner {
     chunks_of: BTreeMap<AssetId, [ChunkHash; 2]>,
     gives_tallies: bool,
     fails_puts: bool,
+    has_viewers: bool,
     /// The assets for which a tally is awaited.
     tallying: BTreeSet<AssetId>,
     /// The largest size that `tallying` has had since the first commit of a placement.
@@ -95,6 +96,7 @@ impl TestCluster {
             chunks_of: BTreeMap::new(),
             gives_tallies: true,
             fails_puts: false,
+            has_viewers: true,
             tallying: BTreeSet::new(),
             max_assets_tallying: 0,
         };
@@ -175,6 +177,10 @@ impl TestCluster {
     /// From now on no node stores a chunk.
     pub(crate) fn fail_puts(&self) {
         self.inner().fails_puts = true;
+    }
+
+    pub(crate) fn end_all_playback(&self) {
+        self.inner().has_viewers = false;
     }
 
     /// Leaves only the replicas that the current layout places.
@@ -327,6 +333,10 @@ impl NodeHost for TestCluster {
 
     fn cluster_view(&self) -> Arc<ClusterView> {
         Arc::new(self.inner().view.clone())
+    }
+
+    fn may_have_viewers(&self) -> bool {
+        self.inner().has_viewers
     }
 
     fn leader_term(&self) -> Option<LeaderTerm> {

@@ -48,6 +48,8 @@ pub struct ScrubConfig {
     /// From the start of a pass to the start of the next one.
     pub interval_ms: u64,
     pub bytes_per_s: u64,
+    /// Whether a pass that an operator has started may exceed that rate while the disk is idle.
+    pub may_use_idle_disk: bool,
     /// The hours of the day in which to scrub. Ignored if the interval is shorter than a day.
     pub hours: ScrubHours,
 }
@@ -179,6 +181,12 @@ impl ScrubScheduler {
     #[must_use]
     pub fn pass(&self) -> Option<&ScrubReport> {
         self.checkpoint.pass.as_ref().map(|pass| &pass.done)
+    }
+
+    /// Whether the running pass may read without a limit while the disk is idle.
+    pub(crate) fn may_use_idle_disk(&self) -> bool {
+        let is_requested = self.checkpoint.pass.as_ref().is_some_and(|pass| pass.is_requested);
+        is_requested && self.config.may_use_idle_disk
     }
 
     /// The last pass that has ended.
@@ -396,7 +404,12 @@ mod tests {
     }
 
     fn config(interval_ms: u64, bytes_per_s: u64) -> ScrubConfig {
-        ScrubConfig { interval_ms, bytes_per_s, hours: ScrubHours::WHOLE_DAY }
+        ScrubConfig {
+            interval_ms,
+            bytes_per_s,
+            may_use_idle_disk: false,
+            hours: ScrubHours::WHOLE_DAY,
+        }
     }
 
     impl ScrubSimulation {

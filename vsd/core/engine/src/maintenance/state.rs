@@ -2,6 +2,7 @@
 //!
 //! Invariants:
 //! - Scrubbing and compaction take turns when both are due, each at its own rate.
+//! - Only a pass that an operator has started runs without a limit, and only while nobody else reads.
 //! - Chunks that are listed as damaged are read again before anything else, at the scrub rate.
 //! - New chunks are scrubbed before those of a pass, unless that pass would end too late.
 //! - While there is no work, the disk is not touched. The checkpoint is saved only if it has changed.
@@ -37,6 +38,10 @@ const SAVE_INTERVAL: Duration = Duration::from_secs(60);
 const FIRST_SAVE_DELAY: Duration = Duration::from_secs(20);
 /// The longest time between two checks for due work.
 const IDLE_MAX: Duration = Duration::from_secs(5);
+/// A disk counts as idle after this long without a read. Players fetch a piece every few seconds.
+const READS_OVER_AFTER: Duration = Duration::from_secs(15);
+/// A rate that no disk reaches.
+const UNLIMITED_BYTES_PER_S: u64 = 1 << 40;
 
 /// The burst of the rate limiters.
 pub const BURST_BYTES: u64 = 4 << 20;
@@ -145,6 +150,9 @@ pub struct MaintenanceState {
     /// Whether compaction is next when both jobs are due.
     compact_next: bool,
     save_at: Duration,
+    /// How many chunks the directory has served, and when it will be idle unless it serves more.
+    foreground_reads: u64,
+    idle_at: Duration,
 }
 
 /// How far the compaction of one superblock has come.
@@ -179,6 +187,10 @@ pub struct ScrubStatus {
     pub bytes_per_s_max: u64,
     /// Whether the configured rate is too low to end in time.
     pub is_rate_raised: bool,
+    /// Whether the pass ignores its rate now, because the disk is idle.
+    pub is_unlimited: bool,
+    /// Whether a pass that an operator starts may do that.
+    pub may_use_idle_disk: bool,
     pub eta: Option<Duration>,
     pub next_in: Option<Duration>,
     pub damaged: u64,
@@ -233,7 +245,26 @@ impl MaintenanceState {
             counts: ScrubCounters::default(),
             compact_next: false,
             save_at: FIRST_SAVE_DELAY,
+            foreground_reads: 0,
+            idle_at: Duration::ZERO,
         }
+    }
+
+    /// Takes note of how many chunks the directory has served by now.
+    pub(crate) fn observe_reads(&mut self, now: Duration, reads: u64) {
+        if std::mem::replace(&mut self.foreground_reads, reads) != reads {
+            self.idle_at = now + READS_OVER_AFTER;
+        }
+    }
+
+    fn is_scrub_unlimited(&self, now: Duration) -> bool {
+        self.scrub.may_use_idle_disk() && now >= self.idle_at
+    }
+
+    /// Sets the scrub's pace to this rate, unless it has no limit now.
+    fn pace_scrub(&mut self, now: Duration, bytes_per_s: u64) {
+        let rate = if self.is_scrub_unlimited(now) { UNLIMITED_BYTES_PER_S } else { bytes_per_s };
+        self.scrub_pace.set_rate(now, rate);
     }
 
     /// Applies an operator's action to scrubbing, and returns whether it changed anything.
@@ -324,6 +355,8 @@ impl MaintenanceState {
             bytes_per_s: if running { self.scrub_meter.bytes_per_s(now) } else { None },
             bytes_per_s_max,
             is_rate_raised: running && bytes_per_s_max > self.config.scrub.bytes_per_s,
+            is_unlimited: running && self.is_scrub_unlimited(now),
+            may_use_idle_disk: self.config.scrub.may_use_idle_disk,
             eta: if running { self.scrub_meter.eta(now, bytes_total - bytes) } else { None },
             next_in: next_in_ms.map(Duration::from_millis),
             damaged: stats.damaged,
@@ -424,7 +457,7 @@ impl MaintenanceState {
             return (MaintenanceStep::ScrubChunk, self.scrub_wait(now, cost));
         }
 
-        self.scrub_pace.set_rate(now, self.config.scrub.bytes_per_s);
+        self.pace_scrub(now, self.config.scrub.bytes_per_s);
         (MaintenanceStep::ScrubNewChunk, self.scrub_pace.time_to_ready(now))
     }
 
@@ -432,10 +465,14 @@ impl MaintenanceState {
     fn scrub_wait(&mut self, now: Duration, cost: u64) -> Duration {
         match self.scrub.state() {
             RunState::Running => {
-                self.scrub_pace.set_rate(now, self.scrub.bytes_per_s(cost));
+                self.pace_scrub(now, self.scrub.bytes_per_s(cost));
                 self.scrub_pace.time_to_ready(now)
             }
-            _ => self.scrub.due_in_ms(cost).map_or(IDLE_MAX, Duration::from_millis),
+            _ => {
+                // Damaged chunks are read again at this pace.
+                self.scrub_pace.set_rate(now, self.config.scrub.bytes_per_s);
+                self.scrub.due_in_ms(cost).map_or(IDLE_MAX, Duration::from_millis)
+            }
         }
     }
 

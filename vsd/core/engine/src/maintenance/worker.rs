@@ -68,6 +68,11 @@ pub trait MaintenanceHost: Send + Sync {
     /// The directory's statistics, and whether its disk is known to have failed.
     fn stats(&self) -> (Stats, bool);
 
+    /// How many chunks the directory has served since the start of the process.
+    fn foreground_reads(&self) -> u64 {
+        0
+    }
+
     /// Reads a few chunks. If that takes long, the disk is slow.
     fn read_chunks<T: Send>(
         &self,
@@ -165,6 +170,7 @@ pub async fn run_maintenance<W: MaintenanceHost>(host: &W) {
         host.with_state(|state| {
             state.new_chunks.observe(host.now(), newest);
             state.scrub.set_local_time(local_ms);
+            state.observe_reads(host.now(), host.foreground_reads());
         });
 
         match host.with_state(|state| state.next_step(host.now(), host.wall_ms(), &stats, listed)) {

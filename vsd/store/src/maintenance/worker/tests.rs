@@ -38,6 +38,7 @@ fn config_with_scrub_rate(scrub_bytes_per_s: u64) -> MaintenanceConfig {
         scrub: ScrubConfig {
             interval_ms: 14 * 86_400_000,
             bytes_per_s: scrub_bytes_per_s,
+            may_use_idle_disk: false,
             hours: maintenance::ScrubHours::WHOLE_DAY,
         },
         compact: CompactionConfig { garbage_percent: 25 },

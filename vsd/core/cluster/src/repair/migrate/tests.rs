@@ -1,3 +1,5 @@
+use std::sync::Arc;
+
 use futures::executor::block_on;
 use vs_core::{
     id::{AssetId, NodeId, UploadId, VideoId},
@@ -224,4 +226,39 @@ fn a_chunk_that_belongs_on_this_node_is_confirmed_only_if_some_node_has_it() {
             "{lost_on}"
         );
     }
+}
+
+/// Whether the conversion of a video to two replicas waits before it may write two gigabytes.
+fn is_paced(prepare: impl Fn(&TestCluster)) -> bool {
+    let cluster = TestCluster::of(3);
+    let asset = cluster.add_video(1);
+    prepare(&cluster);
+    let asset = cluster.asset(asset);
+
+    let convert = async |leader: Arc<Repairer<TestCluster>>| {
+        let (context, _) = leader.load_context().await.expect("readable").expect("it leads");
+        let goal = Goal::Scheme(Scheme::Replicate(2));
+        let begun = leader.begin_migration(&context, asset, goal, new_job(JobKind::Migrate)).await;
+        let migration = begun.expect("it is accepted").expect("it leads");
+        migration.acquire_quota(1 << 30).await;
+        migration.acquire_quota(1 << 30).await;
+    };
+    cluster.run_leader(convert, 100);
+    cluster.now() > Duration::ZERO
+}
+
+#[test]
+fn only_a_chosen_scheme_exceeds_the_default_rate_and_only_without_viewers() {
+    let choose_and_stop_watching = |cluster: &TestCluster| {
+        cluster.set_copies(1, 2);
+        cluster.end_all_playback();
+    };
+
+    assert!(!is_paced(choose_and_stop_watching));
+    assert!(is_paced(|cluster| cluster.set_copies(1, 2)));
+    assert!(is_paced(TestCluster::end_all_playback));
+    assert!(is_paced(|cluster| {
+        choose_and_stop_watching(cluster);
+        cluster.run(Command::SettingSet { name: SettingName::RepairRate, value: 64 << 20 });
+    }));
 }

@@ -35,6 +35,7 @@ const CONFIG: MaintenanceConfig = MaintenanceConfig {
     scrub: ScrubConfig {
         interval_ms: 14 * 86_400_000,
         bytes_per_s: 1 << 30,
+        may_use_idle_disk: false,
         hours: ScrubHours::WHOLE_DAY,
     },
     compact: CompactionConfig { garbage_percent: 25 },
@@ -51,6 +52,7 @@ struct TestDirectory {
     stops_at_ms: AtomicU64,
     /// Saves and reads of chunks.
     disk_uses: AtomicU64,
+    foreground_reads: AtomicU64,
     /// Given during the first search for garbage.
     action: Mutex<Option<(MaintenanceAction, Option<u8>)>>,
 }
@@ -89,6 +91,7 @@ impl TestDirectory {
             now_ms: AtomicU64::new(0),
             stops_at_ms: AtomicU64::new(ENOUGH_MS),
             disk_uses: AtomicU64::new(0),
+            foreground_reads: AtomicU64::new(0),
             action: Mutex::new(Some(action)),
         }
     }
@@ -136,6 +139,10 @@ impl MaintenanceHost for TestDirectory {
 
     fn stats(&self) -> (Stats, bool) {
         (self.reader.stats_with_space(None), false)
+    }
+
+    fn foreground_reads(&self) -> u64 {
+        self.foreground_reads.load(Relaxed)
     }
 
     async fn read_chunks<T: Send>(
@@ -253,4 +260,31 @@ fn a_pass_in_batches_blames_only_the_chunk_with_the_wrong_name() {
         host.with_state(|state| state.scrub.last().map(|pass| pass.chunks)),
         Some(CHUNKS as u64)
     );
+}
+
+#[test]
+fn only_a_requested_pass_on_an_idle_disk_exceeds_a_rate_that_nobody_has_set() {
+    let passes_in_10_s = |may_use_idle_disk, is_requested, reads| {
+        let host = TestDirectory::with_garbage(CHUNKS, (MaintenanceAction::Stop, None));
+        let scrub = ScrubConfig { bytes_per_s: 64 << 10, may_use_idle_disk, ..CONFIG.scrub };
+        *host.action.lock().expect("no panic before") = None;
+        host.foreground_reads.store(reads, Relaxed);
+        host.with_state(|state| {
+            let config = MaintenanceConfig { scrub, ..CONFIG };
+            *state = MaintenanceState::restore(config, None, Vec::new(), 0);
+            if is_requested {
+                state.apply_scrub_action(MaintenanceAction::Start, Duration::ZERO, 0);
+            }
+        });
+
+        [0; 2].map(|_| {
+            host.run_for(Duration::from_secs(10));
+            host.with_state(|state| state.counts().scrub_passes)
+        })
+    };
+
+    assert_eq!(passes_in_10_s(true, true, 0), [1, 1]);
+    assert_eq!(passes_in_10_s(true, true, 1), [0, 1], "it yields for a while after a read");
+    assert_eq!(passes_in_10_s(true, false, 0), [0, 0], "nobody has asked for the pass");
+    assert_eq!(passes_in_10_s(false, true, 0), [0, 0], "somebody has set the rate");
 }
