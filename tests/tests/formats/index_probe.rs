@@ -50,6 +50,7 @@ fn other_files_are_left_to_ffprobe() {
         ("fragments.mp4", format!("{PICTURES} {H264} -movflags frag_keyframe+empty_moov")),
         ("older-codec.mp4", format!("{PICTURES} -c:v mpeg4")),
         ("dolby.mp4", format!("{PICTURES} {SOUND} {H264} -c:a ac3")),
+        ("no-pps.mp4", format!("{PICTURES} {H264} -bsf:v filter_units=remove_types=8")),
         ("matroska.mkv", format!("{PICTURES} {H264}")),
     ] {
         let file = generate(scratch.path(), name, &args);

@@ -69,7 +69,7 @@ fn unchanged_files_are_reported_as_duplicates_without_an_upload_for_each() {
 
     let skipped = uploaded.upload(&[]);
     let read_again = uploaded.upload(&["--no-resume"]);
-    for key in ["path", "status", "video_id", "sha256", "size_bytes", "warnings"] {
+    for key in ["path", "status", "video_id", "sha256", "size_bytes", "warnings", "notices"] {
         let column = |rows: &[Value]| Vec::from_iter(rows.iter().map(|row| row.get(key).cloned()));
         assert_eq!(column(&skipped), column(&read_again), "{key}");
     }
@@ -90,18 +90,31 @@ fn a_file_that_has_changed_is_uploaded_even_with_its_old_size_and_date() {
 }
 
 #[test]
-fn a_known_file_gets_its_new_subtitles_and_replaces_a_video_that_is_gone() {
+fn a_known_file_gets_its_new_subtitles() {
     let uploaded = UploadedFolder::with_clips(2);
-    let tools = uploaded.node.tools();
     let subtitles = uploaded.files[0].with_extension("de.srt");
     fs::write(subtitles, "1\n00:00:00,000 --> 00:00:00,500\nHallo\n").expect("it is written");
-    tools.vsctl(&["rm", "--purge", "--yes", uploaded.id(1)]).ok();
+
+    uploaded.upload(&[]);
+    let tracks = uploaded.node.tools().show(uploaded.id(0))["tracks"].to_string();
+    assert!(tracks.contains("subtitle"), "{tracks}");
+}
+
+#[test]
+fn the_library_still_decides_about_removed_and_hidden_videos() {
+    let uploaded = UploadedFolder::with_clips(3);
+    let tools = uploaded.node.tools();
+    tools.vsctl(&["rm", uploaded.id(0)]).ok();
+    tools.vsctl(&["purge", "--yes", uploaded.id(1)]).ok();
 
     let rows = uploaded.upload(&[]);
-    assert!(tools.show(uploaded.id(0))["tracks"].to_string().contains("subtitle"));
-    let id = rows[1]["video_id"].as_str().expect("it has become a video");
-    let copy = uploaded.node.work_dir().join("copy");
-    assert_eq!(tools.download(id, &copy), sha256(&uploaded.files[1]));
+    let is_private =
+        |row: &Value| tools.show(row["video_id"].as_str().expect("an id"))["private"] == true;
+    assert_eq!(Vec::from_iter(rows.iter().map(is_private)), [true, true, false]);
+    assert_eq!(tools.ls(&[]).len(), 3);
+
+    uploaded.upload(&["--private"]);
+    assert!(is_private(&rows[2]));
 }
 
 #[test]

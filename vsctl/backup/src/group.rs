@@ -13,7 +13,15 @@ use vsctl_base::{context::Context, ui::ProgressReporter};
 use crate::format::of_manifest::needed_tracks;
 
 const GROUP_VIDEOS_MAX: usize = 32;
-const GROUP_BYTES_MAX: u64 = 64 << 20;
+/// As much as one download has in flight, so that a group needs no faster link than a single video.
+const GROUP_BYTES_MAX: u64 = 8 << 20;
+
+/// Whether a copy of a video includes its views by day.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ViewHistory {
+    Included,
+    Omitted,
+}
 
 /// What the library says of a video that is about to be copied.
 #[derive(Debug)]
@@ -25,14 +33,14 @@ pub(crate) struct LoadedVideo {
 impl LoadedVideo {
     pub(crate) async fn load(
         id: VideoId,
-        with_view_history: bool,
+        view_history: ViewHistory,
         context: &Context,
     ) -> Result<Self, Failure> {
         let manifest = context.load_manifest(&id.to_string()).await?;
         let request = v1::GetVideoRequest {
             video: id.to_string(),
             consistency: context.consistency(),
-            with_view_history,
+            with_view_history: view_history == ViewHistory::Included,
             ..Default::default()
         };
         let detail = context.query(request, rpc!(meta.get_video)).await?;
@@ -55,15 +63,15 @@ impl LoadedVideo {
 /// Loads one group after another.
 #[derive(Debug)]
 pub(crate) struct GroupLoader {
-    with_view_history: bool,
+    view_history: ViewHistory,
     /// How many videos are loaded for the next group. Those that do not fit are loaded again later, so that no
     /// manifest grows old while long videos are copied.
     lookahead: usize,
 }
 
 impl GroupLoader {
-    pub(crate) fn new(with_view_history: bool) -> Self {
-        Self { with_view_history, lookahead: GROUP_VIDEOS_MAX }
+    pub(crate) fn new(view_history: ViewHistory) -> Self {
+        Self { view_history, lookahead: GROUP_VIDEOS_MAX }
     }
 
     /// Loads the first of these videos, and as many of the following ones as fit into its group.
@@ -72,7 +80,7 @@ impl GroupLoader {
         ids: impl Iterator<Item = VideoId>,
         context: &Context,
     ) -> Vec<Result<LoadedVideo, Failure>> {
-        let load = |id| LoadedVideo::load(id, self.with_view_history, context);
+        let load = |id| LoadedVideo::load(id, self.view_history, context);
         let mut group = join_all(Vec::from_iter(ids.take(self.lookahead).map(load))).await;
 
         let length = group_length(group.iter().map(|it| it.as_ref().ok()?.plain_files()));
@@ -86,11 +94,16 @@ impl GroupLoader {
 fn group_length(videos: impl Iterator<Item = Option<Vec<(Hash, u64)>>>) -> usize {
     let mut hashes = HashSet::new();
     let mut group_bytes = 0;
-    let mut fits = |files: &Vec<(Hash, u64)>| {
+    let mut length = 0;
+    for files in videos.map_while(|files| files) {
         group_bytes += files.iter().map(|(_, bytes)| bytes).sum::<u64>();
-        group_bytes <= GROUP_BYTES_MAX && files.iter().all(|(hash, _)| hashes.insert(*hash))
-    };
-    videos.take_while(|files| files.as_ref().is_some_and(&mut fits)).count().max(1)
+        if group_bytes > GROUP_BYTES_MAX || files.iter().any(|(hash, _)| hashes.contains(hash)) {
+            break;
+        }
+        hashes.extend(files.into_iter().map(|(hash, _)| hash));
+        length += 1;
+    }
+    length.max(1)
 }
 
 /// Returns the reporter for the downloads of a group of this length. Several videos get one bar from [`copy_together`].
@@ -126,8 +139,8 @@ mod tests {
 
     #[test]
     fn a_group_ends_before_a_video_that_is_long_unusual_or_shares_a_file() {
-        let length_with = |third| group_length([video(1, 8), video(2, 8), third].into_iter());
-        assert_eq!([video(3, 8), video(3, 60), None, video(1, 8)].map(length_with), [3, 2, 2, 2]);
+        let length_with = |third| group_length([video(1, 2), video(2, 2), third].into_iter());
+        assert_eq!([video(3, 4), video(3, 5), None, video(1, 2)].map(length_with), [3, 2, 2, 2]);
     }
 
     #[test]

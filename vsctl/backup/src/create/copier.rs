@@ -35,7 +35,7 @@ use crate::{
         last_run::MissingVideo,
         of_manifest::{describe_without_original, needed_tracks, record_of, track_file},
     },
-    group::{GroupLoader, LoadedVideo, copy_together, reporter_for},
+    group::{GroupLoader, LoadedVideo, ViewHistory, copy_together, reporter_for},
     report::{Outcome, Report, Status},
     restore::sidecars,
 };
@@ -153,7 +153,7 @@ impl<'a> Copier<'a> {
         report: &mut Report<'_>,
     ) -> Result<Vec<MissingVideo>, Failure> {
         let mut failed = Vec::new();
-        let mut loader = GroupLoader::new(true);
+        let mut loader = GroupLoader::new(ViewHistory::Included);
         let mut rest = wanted.as_slice();
         while !rest.is_empty() {
             let outcomes = self.copy_next(rest, &mut loader, inventory, removed_accounts).await?;
@@ -175,7 +175,9 @@ impl<'a> Copier<'a> {
                 }
                 report.add(video.id, &video.title, outcome);
             }
-            end_of_run.map_or(Ok(()), Err)?;
+            if let Some(failure) = end_of_run {
+                return Err(failure);
+            }
         }
         Ok(failed)
     }
@@ -195,11 +197,11 @@ impl<'a> Copier<'a> {
         }
 
         // Files that are named by title get their numbers in the order of the videos.
-        let may_share = !self.backup.header.as_files && !self.context.dry_run;
-        let is_new = |id: &VideoId| may_share && !self.backup.records.contains_key(id);
-        let others = videos[1..].iter().map(|video| video.id);
-        let others = others.take_while(|id| is_new(&first) && is_new(id));
-        let mut group = loader.next_group(iter::once(first).chain(others), self.context).await;
+        let is_new = |id: &VideoId| !self.backup.records.contains_key(id);
+        let may_share = is_new(&first) && !self.backup.header.as_files && !self.context.dry_run;
+        let following = if may_share { &videos[1..] } else { &[] };
+        let ids = iter::once(first).chain(following.iter().map(|it| it.id).take_while(is_new));
+        let mut group = loader.next_group(ids, self.context).await;
         self.has_lost_files |= videos[..group.len()].iter().any(|video| is_unchanged(&video.id));
 
         if group.len() > 1 {
@@ -221,7 +223,9 @@ impl<'a> Copier<'a> {
             let mut copy = self.begin_copy(video?, reporter_for(videos, self.context)).await?;
             let manifest = copy.reader.manifest();
             self.copy_tracks(&mut copy, &manifest).await?;
-            copy.failure.take().map_or(Ok(()), Err)?;
+            if let Some(failure) = copy.failure {
+                return Err(failure);
+            }
             self.backup.write_record(&copy.record).await?;
             Ok(copy)
         };

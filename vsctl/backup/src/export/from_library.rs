@@ -59,7 +59,7 @@ use crate::{
         inventory::{Inventory, ListedVideo, VideoState},
         of_manifest::{describe_without_original, needed_tracks, record_of, track_file},
     },
-    group::{GroupLoader, LoadedVideo, copy_together, reporter_for},
+    group::{GroupLoader, LoadedVideo, ViewHistory, copy_together, reporter_for},
     report::{Outcome, Report, Status},
     tables::save::{fetch, is_admin},
 };
@@ -216,7 +216,7 @@ impl Exporter<'_> {
         self.update_viewers(videos.iter().map(|(id, _)| *id)).await?;
 
         let ids = Vec::from_iter(videos.iter().map(|(id, _)| *id));
-        let mut loader = GroupLoader::new(false);
+        let mut loader = GroupLoader::new(ViewHistory::Omitted);
         let mut done = 0;
         while done < ids.len() {
             self.position = format!("{}/{}", done + 1, ids.len());
@@ -290,7 +290,10 @@ impl Exporter<'_> {
         let unwritten = ids.iter().copied().take_while(|id| !self.cached.contains_key(id));
         let mut planned = Vec::new();
         for video in loader.next_group(unwritten, self.context).await {
-            planned.push(async { self.plan(video?).await }.await);
+            planned.push(match video {
+                Ok(video) => self.plan(video).await,
+                Err(failure) => Err(failure),
+            });
         }
 
         let reporter = reporter_for(planned.len(), self.context);
@@ -388,7 +391,9 @@ impl Exporter<'_> {
     fn list(&mut self, video: PlannedVideo) -> Result<Outcome, Failure> {
         let PlannedVideo { record, written, bytes, failure, .. } = video;
         let added = written.add_to(&mut self.folder, &record)?;
-        failure.map_or(Ok(()), Err)?;
+        if let Some(failure) = failure {
+            return Err(failure);
+        }
 
         self.cached.extend(added.map(|added| (record.id, CachedVideo::new(self.root, added))));
         Ok(Outcome { status: if bytes > 0 { Status::Exported } else { Status::Present }, bytes })

@@ -26,5 +26,5 @@ impl Scratch {
 
 pub(crate) fn scratch_error(error: &io::Error) -> Failure {
     file_error(&env::temp_dir(), "write to", error)
-        .hint("set TMPDIR to a folder with enough space for the largest video")
+        .hint("set TMPDIR to a folder with enough space for the largest video, and 100 MB more")
 }

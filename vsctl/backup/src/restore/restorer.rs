@@ -29,6 +29,9 @@ use crate::{
     verify::{check_files, check_whole},
 };
 
+/// A longer video that needs a temporary file waits for its turn, so that little more room is needed than for one.
+const EARLY_TEMPORARY_BYTES_MAX: u64 = 16 << 20;
+
 /// Brings the videos of a backup back into a library.
 pub(crate) struct Restorer<'a> {
     pub backup: &'a Backup,
@@ -85,10 +88,12 @@ impl<'a> Restorer<'a> {
     ) -> Result<Outcome, Failure> {
         if self.may_send_early(record) && self.find(record).await?.is_none() {
             slot.until_may_send(Some(record.bytes())).await;
+            check_goes_on(slot)?;
             return self.restore_missing(record, slot).await;
         }
 
         slot.until_previous_has_ended().await;
+        check_goes_on(slot)?;
         let detail = self.find(record).await?.unwrap_or_default();
         let video = detail.video.clone().unwrap_or_default();
         match RestoreAction::of(record, detail.video.as_ref()) {
@@ -123,10 +128,12 @@ impl<'a> Restorer<'a> {
     }
 
     /// Whether the upload of a missing video depends neither on the videos before it nor on an answer of the user. A long
-    /// one always waits, because its file may have to be put together in a temporary folder.
+    /// one always waits.
     fn may_send_early(&self, record: &Record) -> bool {
         let is_newest = self.backup.records.get(&record.id).is_some_and(|it| it.is_same_as(record));
+        let is_read_in_place = self.backup.medium.has_plain_files() && record.original().is_some();
         is_newest
+            && (is_read_in_place || record.bytes() <= EARLY_TEMPORARY_BYTES_MAX)
             && !self.context.dry_run
             && record.pack().is_none()
             && is_short(Some(record.bytes()))
@@ -338,4 +345,11 @@ impl<'a> Restorer<'a> {
         }
         has
     }
+}
+
+fn check_goes_on(slot: &BatchSlot) -> Result<(), Failure> {
+    if slot.is_cancelled() {
+        return Err(Failure::new(ErrorCode::Conflict, "the restore has stopped before this video"));
+    }
+    Ok(())
 }

@@ -29,6 +29,8 @@ use crate::{
     tables::restore::{Phase, TableRestore},
 };
 
+const RESUME: &str = "run the same command to resume";
+
 /// Restores what is selected, and the removed `accounts`. Returns the failures that belong to no video.
 pub async fn restore(
     backup: &Backup,
@@ -142,9 +144,13 @@ async fn restore_videos(
     records: &[Record],
     report: &mut Report<'_>,
 ) -> Result<(), Failure> {
+    let is_outage = |failure: &Failure| restorer.backup.medium.is_outage(failure);
     let restore = async |(record, slot): (&Record, BatchSlot)| {
         let outcome = Box::pin(restorer.restore(record, &slot)).await;
         slot.until_previous_has_ended().await;
+        if slot.is_cancelled() || outcome.as_ref().is_err_and(is_outage) {
+            slot.cancel_next();
+        }
         outcome
     };
     let slots = iter::successors(Some(BatchSlot::first(false)), |slot| Some(slot.next()));
@@ -153,11 +159,13 @@ async fn restore_videos(
     let mut outcomes = stream::iter(records).zip(outcomes);
     while let Some((record, outcome)) = outcomes.next().await {
         match outcome {
-            Err(failure)
-                if failure.code == ErrorCode::Unreachable
-                    || restorer.backup.medium.is_outage(&failure) =>
-            {
-                return Err(failure.hint("run the same command to resume"));
+            Err(failure) if failure.code == ErrorCode::Unreachable => {
+                return Err(failure.hint(RESUME));
+            }
+            Err(failure) if is_outage(&failure) => {
+                // The uploads that were sent early cancel their sessions.
+                outcomes.take(FILES_IN_FLIGHT - 1).count().await;
+                return Err(failure.hint(RESUME));
             }
             outcome => restorer.reporter.suspend(|| report.add(record.id, &record.title, outcome)),
         }

@@ -541,10 +541,9 @@ impl BatchResult {
         self.records.extend(outcome.record);
         self.hashes.extend(outcome.stamped_hash.map(|hash| (outcome.input, hash)));
 
-        // The session of a known file has no id.
         let becomes_last = |it: &v1::Session| it.stored && !it.is_trashed && !it.is_of_another;
         if let Some(session) = outcome.session.filter(becomes_last) {
-            self.last_known = session.upload.is_empty().then_some(session);
+            self.last_known = outcome.is_known.then_some(session);
         }
         match outcome.failure {
             Some(failure) => {

@@ -35,8 +35,9 @@ const TRUSTED_FILE_SYSTEMS: [FsType; 6] = [
     TMPFS_MAGIC,
 ];
 
-/// Two changes within so short a time may get the same change time. The second is for file systems with whole seconds.
+/// Two changes within so short a time may get the same change time.
 const CLOCK_TICK: Duration = Duration::from_millis(20);
+/// The same on a file system that stores whole seconds.
 const COARSE_CLOCK_TICK: Duration = Duration::from_secs(2);
 
 /// Differs whenever the content of a file may differ.

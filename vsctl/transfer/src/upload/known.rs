@@ -6,6 +6,7 @@
 use std::{
     collections::HashMap,
     path::{Path, PathBuf},
+    time::{Duration, Instant},
 };
 
 use tracing::debug;
@@ -23,18 +24,33 @@ use super::{
     transfer::TransferOptions,
 };
 
+/// An older answer is asked for again, since its video may have been removed or damaged during the files before it.
+const ANSWER_AGE_MAX: Duration = Duration::from_secs(5);
+
 /// What the library has answered about a file.
 #[derive(Debug)]
 pub struct KnownFile {
     hash: StampedHash,
+    asked_at: Instant,
     pub(super) session: v1::Session,
     pub(super) details: Option<v1::EditableDetails>,
 }
 
 impl KnownFile {
-    /// Whether the file is still the one that the library was asked about.
-    pub(super) fn is_current(&self, path: &Path) -> bool {
-        FileStamp::of(path) == Some(self.hash.stamp)
+    /// Returns an answer that holds now. `None` if the file has changed, or the library no longer knows it.
+    pub(super) async fn confirm(
+        self,
+        path: &Path,
+        transfer: &TransferOptions,
+        context: &Context,
+    ) -> Option<Self> {
+        if FileStamp::of(path) != Some(self.hash.stamp) {
+            return None;
+        }
+        if self.asked_at.elapsed() < ANSWER_AGE_MAX {
+            return Some(self);
+        }
+        ask(&[(path, self.hash)], transfer, context).await.ok()?.remove(path)
     }
 }
 
@@ -53,25 +69,34 @@ pub async fn find_known<'a>(
 
     let remembered = Vec::from_iter(paths.filter_map(|path| Some((path, cache.get(path)?))));
     for page in remembered.chunks(FILES_MAX) {
-        let request = v1::FindKnownRequest {
-            options: Some(request_of(&transfer.options, context)),
-            sha256: page.iter().map(|(_, hash)| hash.sha256.0.to_vec()).collect(),
-        };
-        let items = match context.query(request, rpc!(upload.find_known)).await {
-            Ok(response) => response.items,
+        match ask(page, transfer, context).await {
+            Ok(found) => known.extend(found),
             Err(failure) => {
                 debug!(what = failure.what, "cannot ask for known files");
                 break;
             }
-        };
-
-        for v1::KnownUpload { index, session, details } in items {
-            if let (Some(&(path, hash)), Some(session)) = (page.get(index as usize), session) {
-                known.insert(path.to_owned(), KnownFile { hash, session, details });
-            }
         }
     }
     known
+}
+
+async fn ask(
+    files: &[(&Path, StampedHash)],
+    transfer: &TransferOptions,
+    context: &Context,
+) -> Result<HashMap<PathBuf, KnownFile>, Failure> {
+    let asked_at = Instant::now();
+    let request = v1::FindKnownRequest {
+        options: Some(request_of(&transfer.options, context)),
+        sha256: files.iter().map(|(_, hash)| hash.sha256.0.to_vec()).collect(),
+    };
+    let items = context.query(request, rpc!(upload.find_known)).await?.items;
+
+    let with_path = |v1::KnownUpload { index, session, details }| {
+        let &(path, hash) = files.get(index as usize)?;
+        Some((path.to_owned(), KnownFile { hash, asked_at, session: session?, details }))
+    };
+    Ok(items.into_iter().filter_map(with_path).collect())
 }
 
 /// Makes the video of a known file the one that `@last` means, as its upload would have.

@@ -74,7 +74,7 @@ pub async fn skip_known_file(
     context: &Context,
 ) -> Option<UploadOutcome> {
     let Input::File(path, files) = input else { return None };
-    if !known.is_current(path) || !matches!(ExportedVideo::beside(path), Ok(None)) {
+    if !matches!(ExportedVideo::beside(path), Ok(None)) {
         return None;
     }
 
@@ -93,7 +93,8 @@ pub async fn skip_known_file(
         return None;
     }
 
-    let KnownFile { session, details, .. } = known;
+    let KnownFile { session, details, .. } = known.confirm(path, transfer, context).await?;
+    outcome.is_known = true;
     let age = age_of_proof(&session, context);
     outcome.notices.extend(age.map(|age| format!("{}: {age}", outcome.path)));
 

@@ -221,9 +221,9 @@ impl Driver<'_> {
         record.sha256 = checkpoint.sha256;
 
         // After a power cut, sending a short file again costs less than the syncs of a whole batch.
-        let is_short =
+        let skips_sync =
             self.upload.source.size().is_some_and(|bytes| bytes < SYNCED_RECORD_BYTES_MIN);
-        let saved = file.write(record).and_then(|()| if is_short { Ok(()) } else { file.sync() });
+        let saved = file.write(record).and_then(|()| if skips_sync { Ok(()) } else { file.sync() });
         if let Err(error) = saved
             && !self.has_warned_of_record
         {

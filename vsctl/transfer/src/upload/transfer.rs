@@ -63,6 +63,8 @@ pub struct UploadOutcome {
     pub notices: Vec<String>,
     /// Whether bytes that the library has already become another video.
     pub is_new_video: bool,
+    /// Whether the library was only asked about its remembered hash, and no session was begun.
+    pub is_known: bool,
     /// Whether an interrupted run of the same command had stored the file.
     pub was_stored_earlier: bool,
     /// Whether a file beside the video says that it was watched.

@@ -16,6 +16,7 @@ use tokio::{sync::watch, time::timeout};
 use tokio_util::sync::CancellationToken;
 use vs_core::{
     error::{ErrorCode, Failure},
+    hash::Hash,
     id::UploadId,
 };
 
@@ -57,14 +58,16 @@ impl ArrivingFile {
     }
 
     /// Waits for the whole file, and checks that it ends as its client has said. Until then nothing
-    /// that was made with the tail may be used.
-    pub(super) async fn confirm_tail(&self) -> Result<(), Failure> {
-        let Some(tail) = &self.tail else { return Ok(()) };
+    /// that was made with the tail may be used. Only the hash of the tail is kept meanwhile.
+    pub(super) async fn confirm_tail(mut self) -> Result<(), Failure> {
+        let summary = |tail: Tail| (tail.offset, tail.bytes.len(), Hash::of(&tail.bytes));
+        let Some((offset, bytes, hash)) = self.tail.take().map(summary) else { return Ok(()) };
+
         let spooled = tokio::select! {
-            read = self.read_when_written(tail.offset, tail.bytes.len()) => read?,
+            read = self.read_when_written(offset, bytes) => read?,
             () = self.given_up.cancelled() => return Err(given_up("the head start has ended")),
         };
-        if spooled == tail.bytes {
+        if Hash::of(&spooled) == hash {
             Ok(())
         } else {
             Err(given_up("its end differs from what was sent first"))

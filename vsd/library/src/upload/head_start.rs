@@ -88,7 +88,7 @@ impl Uploader {
         let work = Box::pin(async move {
             let made = make_head_start(&host, upload, bytes).await;
             // The client may hold back the last byte until earlier files have ended.
-            drop(slot);
+            drop((slot, host));
             let made = match made {
                 Ok(made) => file.confirm_tail().await.map(|()| made),
                 failed => failed,

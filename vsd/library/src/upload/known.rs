@@ -1,6 +1,6 @@
 //! Tells a client which of its files the library has, so that a repeated upload of a folder costs no log entries.
 //!
-//! Invariant: a file is known only if its upload would end as a duplicate, and would change nothing.
+//! Invariant: a file is known only if its upload would end as a duplicate, and would change nothing but `@last`.
 
 use tokio::task::block_in_place;
 use vs_core::{
@@ -11,13 +11,12 @@ use vs_core::{
 use vs_wire::v1::{self, SessionState};
 use vsd_base::boxed;
 use vsd_core_engine::storage::ChunkKey;
-use vsd_core_media::upload::warnings::source_warnings;
 use vsd_core_state::{
     access::caller::Caller,
     meta::{
         UploadBegin, View,
         duplicate_search::DuplicateSearch,
-        table::{AssetRecord, Scope, VideoRecord},
+        table::{AssetRecord, Role, Scope, VideoRecord},
     },
 };
 use vsd_meta::Meta;
@@ -25,7 +24,7 @@ use vsd_meta::Meta;
 use super::{
     begin::{access_of, begin_command, invalid},
     duplicate_proof::{have_disks_answered, is_on_this_node, stored_chunks},
-    sessions::{Uploader, fill_asset, fill_tier},
+    sessions::{Uploader, fill_asset, fill_remarks, fill_tier},
 };
 use crate::kept::limit::check_file_count;
 
@@ -47,6 +46,12 @@ impl Uploader {
         request: v1::FindKnownRequest,
     ) -> Result<v1::FindKnownResponse, Failure> {
         check_file_count(request.sha256.len())?;
+
+        // Another node would get the uploads, and might decide otherwise.
+        if !self.options().roles.contains(&Role::Uploader) {
+            return Ok(v1::FindKnownResponse::default());
+        }
+
         let state = self.meta().read().await?;
         self.meta().confirm_journaled(&state).await?;
 
@@ -102,6 +107,9 @@ impl Uploader {
     ) -> Result<Option<KnownVideo>, Failure> {
         let found = DuplicateSearch::before(begin).find_unchanged(view, sha256)?;
         let Some((video, asset)) = found else { return Ok(None) };
+        if self.awaits_mirror(view, asset.id)? {
+            return Ok(None);
+        }
 
         let unprotected = if self.is_only_copy(view, &asset)? {
             stored_chunks(view, &asset)?
@@ -128,10 +136,10 @@ fn session_of(
         asset: asset.id.0,
         title,
         is_of_another: begin.access.is_confined && video.access.owner != begin.access.owner,
-        warnings: source_warnings(asset),
         ..v1::Session::default()
     };
     fill_asset(&mut session, meta, view, asset, video.id)?;
+    fill_remarks(&mut session, view, asset)?;
     fill_tier(&mut session, view, asset)?;
     Ok(session)
 }

@@ -16,7 +16,7 @@ use tokio_util::{
 };
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::{NodeId, UploadId, VideoId},
+    id::{AssetId, NodeId, UploadId, VideoId},
     manifest::TrackKind,
     state::NodeState,
     sync::lock,
@@ -328,13 +328,17 @@ impl Uploader {
             UploadPhase::Ended(end) => fill_outcome(&mut session, record, end, self.meta(), view)?,
         }
 
-        let is_only_here = session.stored && view.storage_node_count()? == 1;
-        if is_only_here && self.host().store().may_be_unmirrored(record.asset) {
+        if session.stored && self.awaits_mirror(view, record.asset)? {
             session
                 .warnings
                 .push("it is stored on only one disk so far; see `vsctl disk ls`".to_owned());
         }
         Ok(session)
+    }
+
+    /// Whether only this node has the asset, and perhaps on fewer disks than it should.
+    pub(super) fn awaits_mirror(&self, view: &View<'_>, asset: AssetId) -> Result<bool, Failure> {
+        Ok(view.storage_node_count()? == 1 && self.host().store().may_be_unmirrored(asset))
     }
 
     /// Why an upload that only one spool has cannot go on, if the node with that spool is the
@@ -497,9 +501,7 @@ fn fill_outcome(
         session.date_is_guess = !session.deduplicated
             && view.video(record.video)?.is_some_and(|video| has_guessed_date(&video, &asset));
         if state == SessionState::Ready {
-            session.warnings = source_warnings(&asset);
-            let presentation = Presentation::load(view, &asset)?;
-            session.notices.extend(presentation.as_ref().and_then(Presentation::browser_notice));
+            fill_remarks(session, view, &asset)?;
         }
         if !session.deduplicated {
             session.warnings.extend(single_copy_warning(view, &asset)?);
@@ -535,6 +537,18 @@ pub(super) fn fill_asset(
         .iter()
         .filter(|track| matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster));
     session.sidecar_hashes = sidecars.map(|track| track.sha256.0.to_vec()).collect();
+    Ok(())
+}
+
+/// Adds what the uploader of a ready video should know about its file.
+pub(super) fn fill_remarks(
+    session: &mut v1::Session,
+    view: &View<'_>,
+    asset: &AssetRecord,
+) -> Result<(), Failure> {
+    session.warnings = source_warnings(asset);
+    let presentation = Presentation::load(view, asset)?;
+    session.notices.extend(presentation.as_ref().and_then(Presentation::browser_notice));
     Ok(())
 }
 

@@ -386,11 +386,11 @@ impl MovieTrack {
         };
 
         let duration_us = self.span_us(kept).end;
-        let head = match short(duration_us) {
+        let head = match duration_v0(duration_us) {
             Some(duration_us) => words(&[flags, 0, 0, id, 0, duration_us]),
-            None => {
-                words(&[&[VERSION_1 | flags, 0, 0, 0, 0, id, 0][..], &halves(duration_us)].concat())
-            }
+            None => words(
+                &[&[VERSION_1 | flags, 0, 0, 0, 0, id, 0][..], &duration_v1(duration_us)].concat(),
+            ),
         };
         Some(boxed(b"tkhd", &[&head, &[0; 8], &mixing, shape]))
     }
@@ -454,21 +454,21 @@ fn counted(kind: &[u8; 4], fields: &[u32], count: usize, rows: &[u8]) -> Vec<u8>
 }
 
 /// A duration as a box of version 0 has it, if it fits. Our remuxer reads only that version, and is faster than ffmpeg.
-fn short(duration: u64) -> Option<u32> {
+fn duration_v0(duration: u64) -> Option<u32> {
     i32::try_from(duration).ok().map(i32::cast_unsigned)
 }
 
 /// A duration as a box of version 1 has it.
-fn halves(duration: u64) -> [u32; 2] {
+fn duration_v1(duration: u64) -> [u32; 2] {
     [word(duration >> 32), word(duration & u64::from(u32::MAX))]
 }
 
 /// How `mvhd` and `mdhd` begin.
 fn timing(created: u32, timescale: u32, duration: u64) -> Vec<u8> {
-    match short(duration) {
+    match duration_v0(duration) {
         Some(duration) => words(&[0, created, created, timescale, duration]),
         None => words(
-            &[&[VERSION_1, 0, created, 0, created, timescale][..], &halves(duration)].concat(),
+            &[&[VERSION_1, 0, created, 0, created, timescale][..], &duration_v1(duration)].concat(),
         ),
     }
 }
@@ -481,11 +481,11 @@ fn late_start(span_us: &std::ops::Range<u64>) -> Vec<u8> {
         return Vec::new();
     }
     let length_us = span_us.end - span_us.start;
-    let fields = match short(span_us.start).zip(short(length_us)) {
+    let fields = match duration_v0(span_us.start).zip(duration_v0(length_us)) {
         Some((delay_us, length_us)) => vec![0, 2, delay_us, NO_MEDIA, ONE, length_us, 0, ONE],
         None => {
-            let empty = [&halves(span_us.start)[..], &[NO_MEDIA, NO_MEDIA, ONE]].concat();
-            [&[VERSION_1, 2][..], &empty, &halves(length_us), &[0, 0, ONE]].concat()
+            let empty = [&duration_v1(span_us.start)[..], &[NO_MEDIA, NO_MEDIA, ONE]].concat();
+            [&[VERSION_1, 2][..], &empty, &duration_v1(length_us), &[0, 0, ONE]].concat()
         }
     };
     boxed(b"edts", &[&table(b"elst", &fields)])

@@ -7,6 +7,9 @@ use vs_core::media::boxes::u32_at;
 pub const H264_IDR: u8 = 5;
 pub const H264_SPS: u8 = 7;
 pub const H264_PPS: u8 = 8;
+pub const HEVC_VPS: u8 = 32;
+pub const HEVC_SPS: u8 = 33;
+pub const HEVC_PPS: u8 = 34;
 
 const START_CODE: [u8; 3] = [0, 0, 1];
 

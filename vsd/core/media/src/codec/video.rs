@@ -9,7 +9,6 @@ const CONFIG_BYTES_MAX: usize = 8 << 10;
 const SIDE_PIXELS_MAX: u16 = 8_192;
 
 const H264_DELIMITER: u8 = 9;
-const HEVC_SPS: u8 = 33;
 const HEVC_DELIMITER: u8 = 35;
 /// Where the sequence header begins in `av1C`.
 const AV1_HEADER_AT: usize = 4;
@@ -73,10 +72,25 @@ pub(crate) fn first_sps(codec: VideoCodec, config: &[u8]) -> Option<&[u8]> {
     parameter_sets(codec, config)?.into_iter().find(|unit| is_sps(codec, unit))
 }
 
+/// Whether a configuration has a set of each kind that a decoder needs.
+pub(crate) fn has_all_parameter_sets(codec: VideoCodec, config: &[u8]) -> bool {
+    let sets = parameter_sets(codec, config).unwrap_or_default();
+    let has = |kind, type_of: fn(&[u8]) -> u8| sets.iter().any(|unit| type_of(unit) == kind);
+    match codec {
+        VideoCodec::H264 => {
+            has(nal::H264_SPS, nal::h264_type) && has(nal::H264_PPS, nal::h264_type)
+        }
+        VideoCodec::Hevc => [nal::HEVC_VPS, nal::HEVC_SPS, nal::HEVC_PPS]
+            .into_iter()
+            .all(|kind| has(kind, nal::hevc_type)),
+        VideoCodec::Av1 => false,
+    }
+}
+
 pub(crate) fn is_sps(codec: VideoCodec, unit: &[u8]) -> bool {
     match codec {
         VideoCodec::H264 => nal::h264_type(unit) == nal::H264_SPS,
-        VideoCodec::Hevc => nal::hevc_type(unit) == HEVC_SPS,
+        VideoCodec::Hevc => nal::hevc_type(unit) == nal::HEVC_SPS,
         VideoCodec::Av1 => false,
     }
 }

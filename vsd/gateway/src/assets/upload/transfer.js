@@ -31,6 +31,7 @@ import { asSentence, LOGGED_OUT, loginLink, Refusal, request, TOO_LARGE } from '
 /** Several people may share a browser. */
 export const KEY_PREFIX = `upload:${need('#upload', HTMLElement).dataset.account ?? ''}/`;
 export const ENDED_STATES = ['ready', 'failed', 'rejected', 'aborted'];
+const POLL_MS = 500;
 const POLL_STORED_MS = 3000;
 const STORING = 'Storing the video. Keep your file…';
 
@@ -105,6 +106,8 @@ export class Transfer {
       if (session.is_existing_video) await this.#addToKnownVideo(session, video);
       isNew = session.stored && !session.is_existing_video;
       this.#showProcessing(session);
+      // A proxy or an older gateway may not have waited.
+      if (!session.stored && !this.hasEnded) await sleep(POLL_MS);
       return session.stored;
     });
 
@@ -221,22 +224,22 @@ export class Transfer {
    * @param {Turn} turn
    */
   async #createInTurn(fields, turn) {
-    if (!turn.isDue) await this.#create(fields, true).catch(() => turn.due);
-    if (!this.url) await this.#create(fields, false);
+    if (!turn.isDue) await this.#create(fields, { in_advance: 'true' }).catch(() => turn.due);
+    if (!this.url) await this.#create(fields);
   }
 
   /**
    * @param {Record<string, string>} fields
-   * @param {boolean} isInAdvance
+   * @param {Record<string, string>} [options] Metadata that says nothing of the video.
    */
-  async #create(fields, isInAdvance) {
+  async #create(fields, options) {
     /** @param {string} text */
     const base64 = (text) =>
       btoa(
         Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(''),
       );
-    const metadata = Object.entries(fields).map(([name, value]) => `${name} ${base64(value)}`);
-    if (isInAdvance) metadata.push(`in_advance ${base64('true')}`);
+    const entries = Object.entries({ ...fields, ...options });
+    const metadata = entries.map(([name, value]) => `${name} ${base64(value)}`);
 
     const headers = { 'Upload-Length': String(this.size), 'Upload-Metadata': metadata.join() };
     const answer = await this.#request('/uploads', { method: 'POST', headers });

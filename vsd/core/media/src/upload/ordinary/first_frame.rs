@@ -7,7 +7,7 @@ use vsd_core_state::stream_format::VideoCodec;
 use crate::{
     codec::{
         nal::{H264_IDR, h264_type, hevc_type, unescaped},
-        video::{first_sps, is_sps},
+        video::{first_sps, has_all_parameter_sets, is_sps},
     },
     upload::remux::{
         remuxer::nal_units,
@@ -46,6 +46,8 @@ fn check_frame(coding: &VideoCoding, frame: &[u8]) -> Result<(), Unusual> {
 
     // An SPS is found only in a configuration with lengths of four bytes.
     let sps = first_sps(codec, &coding.config).ok_or("its codec has no parameters")?;
+    require(has_all_parameter_sets(codec, &coding.config), "its codec lacks parameters")?;
+
     let units = nal_units(frame, 4).ok_or("its first picture is damaged")?;
     require(
         units.iter().any(|unit| is_keyframe(codec, unit)),

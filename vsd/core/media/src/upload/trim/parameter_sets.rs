@@ -8,7 +8,7 @@ use bytes::{BufMut, Bytes};
 
 use crate::codec::{
     bits::Bits,
-    nal::{hevc_type, join_with_lengths, split_at_lengths},
+    nal::{HEVC_PPS, HEVC_SPS, HEVC_VPS, hevc_type, join_with_lengths, split_at_lengths},
 };
 
 /// The id of the opening's parameter sets. Its code is exactly one byte longer than that of 0, so
@@ -18,9 +18,6 @@ pub(super) const OPENING_ID: u32 = 15;
 // Types of HEVC units (ITU-T H.265, table 7-1).
 const HEVC_BROKEN_LINK: u8 = 18;
 const HEVC_CLEAN_ACCESS: u8 = 21;
-const HEVC_VPS: u8 = 32;
-const HEVC_SPS: u8 = 33;
-const HEVC_PPS: u8 = 34;
 const HEVC_UNIT_HEADER_BYTES: usize = 2;
 /// Where an SPS without temporal layers has its id.
 const HEVC_SPS_ID_BIT: usize = 104;
