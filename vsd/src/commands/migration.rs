@@ -5,7 +5,7 @@ use std::{path::Path, time::Duration};
 use tokio::time::{Instant, sleep};
 use vs_core::error::{ErrorCode, Failure};
 use vsd_admin::upgrade::migration;
-use vsd_cluster::join::registration::NodeRegistration;
+use vsd_cluster::join::registration::{NodeRegistration, ServedDirs};
 use vsd_meta::Meta;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -29,8 +29,8 @@ pub(super) async fn wait_until_migrated(
 
         // A node that has started without a quorum has not announced its new build yet.
         let stepped = match registration.report_changes(meta, Vec::new()).await {
-            Ok(true) => migration::take_step(meta, data_dir).await,
-            Ok(false) => return Err(unnoticed_disk_fault()),
+            Ok(ServedDirs::AsRegistered) => migration::take_step(meta, data_dir).await,
+            Ok(ServedDirs::UnnoticedFault) => return Err(unnoticed_disk_fault()),
             Err(failure) if failure.code.is_retryable() => Err(failure),
             Err(failure) => return Err(failure),
         };

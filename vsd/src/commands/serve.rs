@@ -37,6 +37,7 @@ use vsd_cluster::{
         first_start::{StartMode, open_data_dir},
         marker::MarkerFile,
         recovery_method::RecoveryMethod,
+        registration::ServedDirs,
         request::{
             Seeds, check_not_running, join_cluster, members_for_rejoin, rejoin_cluster, source_ip,
         },
@@ -694,8 +695,8 @@ async fn report_failed_fsyncs(
         is_last =
             tokio::time::timeout(REPORT_INTERVAL, last_report.wait_for(|last| *last)).await.is_ok();
         match disks.report_faults().await {
-            Ok(true) => {}
-            Ok(false) => restart_needed.notify_one(),
+            Ok(ServedDirs::AsRegistered) => {}
+            Ok(ServedDirs::UnnoticedFault) => restart_needed.notify_one(),
             Err(failure) if failure.code.is_retryable() => {
                 tracing::debug!(%failure, "cannot report storage faults now")
             }

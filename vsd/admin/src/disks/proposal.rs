@@ -143,7 +143,7 @@ impl<'a> Proposal<'a> {
         }
 
         if let Some(known) = same_disk {
-            self.after.removed_keys.retain(|removed| *removed != known.key.to_string());
+            self.after.removed_keys.retain(|removed| *removed != known.key);
 
             // The disk has a new mount point.
             let elsewhere = self

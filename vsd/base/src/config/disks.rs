@@ -10,6 +10,7 @@ use std::{
 };
 
 use serde::{Deserialize, Serialize};
+use uuid::Uuid;
 use vs_core::error::{ErrorCode, Failure};
 
 use crate::files::{data_dir_error, write_secret};
@@ -28,7 +29,7 @@ pub struct DiskRecord {
     /// Those of `drain_dirs` that the node removes once their chunks are elsewhere.
     pub leaving_dirs: Vec<PathBuf>,
     /// The keys of the directories that were removed. They stay out, wherever they turn up.
-    pub removed_keys: Vec<String>,
+    pub removed_keys: Vec<Uuid>,
 }
 
 /// Where a node's disks are set.

@@ -11,6 +11,7 @@ use std::{
 use axum::http::Uri;
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
+use uuid::Uuid;
 use vsd_core_engine::{copies::dirs::Copies, maintenance::ScrubHours};
 use vsd_core_state::meta::table::{NodeSpec, Role};
 
@@ -623,5 +624,10 @@ impl Config {
     /// Whether the chunk directories are those of the record.
     pub fn has_recorded_dirs(&self) -> bool {
         self.disks.dirs_place.is_none() && !self.disks.record.dirs.is_empty()
+    }
+
+    /// Whether the directory with this key was removed, and the record still decides about the directories.
+    pub fn keeps_out(&self, key: Uuid) -> bool {
+        self.has_recorded_dirs() && self.disks.record.removed_keys.contains(&key)
     }
 }

@@ -47,7 +47,7 @@ use crate::{
     disks::{keeper::DiskKeeper, report::DrainProgress},
     join::{
         chunk_dirs::{DirOpener, OpenDisk, all_unusable},
-        registration::{NodeRegistration, registered_dirs},
+        registration::{NodeRegistration, ServedDirs, registered_dirs},
         setup,
     },
     journal::{
@@ -145,12 +145,13 @@ impl DiskManager {
     }
 
     /// See [`NodeRegistration::report_changes`].
-    pub async fn report_faults(&self) -> Result<bool, Failure> {
+    pub async fn report_faults(&self) -> Result<ServedDirs, Failure> {
         let DiskParts { meta, store, registration, .. } = &self.parts;
-        if !registration.lock().await.report_changes(meta, store.failed_fsyncs()).await? {
+        let served = registration.lock().await.report_changes(meta, store.failed_fsyncs()).await?;
+        if served == ServedDirs::UnnoticedFault {
             self.has_unnoticed_fault.store(true, Relaxed);
         }
-        Ok(!self.has_unnoticed_fault.load(Relaxed))
+        Ok(if self.has_unnoticed_fault.load(Relaxed) { ServedDirs::UnnoticedFault } else { served })
     }
 
     /// Takes in the disks that appear, and removes those that are done leaving. It runs for ever.
@@ -231,32 +232,19 @@ impl DiskManager {
     /// `required` one opens.
     async fn follow(&self, config: &Config, required: Option<&Path>) -> Result<(), Failure> {
         let DiskParts {
-            meta,
-            meta_dir,
-            store,
-            keys,
-            open_disk,
-            given_up,
-            maintenance,
-            registration,
-            ..
+meta, store, keys, open_disk, registration, ..
         } = &self.parts;
 
         // A failed sync must be known before its directory can be opened again (DSK-1).
-        if !self.report_faults().await? {
+        if self.report_faults().await? == ServedDirs::UnnoticedFault {
             return Err(Failure::new(ErrorCode::Busy, "this node is stopping"));
         }
         let known = registered_dirs(&meta.read().await?.view(), meta.node())?;
 
         let old = store.dirs();
         let mut paths: Vec<_> = config.chunk_dirs().iter().flat_map(absolute).collect();
-        let is_removed = |dir: &Directory| {
-            let record = known.iter().find(|record| record.id == dir.id());
-            config.has_recorded_dirs()
-                && record.is_some_and(|it| {
-                    config.disks.record.removed_keys.contains(&it.key.to_string())
-                })
-        };
+        let is_removed =
+            |dir: &Directory| known.iter().any(|it| it.id == dir.id() && config.keeps_out(it.key));
         let stays = |dir: &Directory| {
             paths.iter().any(|path| path == dir.path()) && !is_removed(dir) && !has_returned(dir)
         };
@@ -299,18 +287,10 @@ impl DiskManager {
             return Ok(());
         }
 
-        let paths: Vec<_> = open.iter().map(|dir| dir.path().to_owned()).collect();
         let topology = block_in_place(|| {
+            let paths: Vec<_> = open.iter().map(|dir| dir.path().to_owned()).collect();
             let topology = Topology::detect_others(&config.storage, &paths, &devices)?;
-
-            // The journal may still be written to a directory that is left out now.
-            absent_dirs::record(meta_dir, meta, &[&open[..], &old[..]].concat())?;
-            for dir in &added {
-                tracing::info!(dir = %dir.id(), path = %dir.path().display(), "a chunk directory is now in use");
-                given_up.admit(dir.path());
-                maintenance.add(dir)?;
-            }
-            Ok::<_, Failure>(topology)
+            self.announce(&added, &[&open[..], &old[..]].concat()).map(|()| topology)
         })?;
 
         let arrangement = Arrangement {
@@ -324,6 +304,20 @@ impl DiskManager {
         rearranged.map_err(|error| {
             Failure::new(ErrorCode::Internal, "cannot start a thread").because(error)
         })
+    }
+
+    /// Tells the other parts of the node about the `added` directories. `written` are all that the journal may still be
+    /// written to, also those that are left out now. This blocks.
+    fn announce(&self, added: &[Arc<Directory>], written: &[Arc<Directory>]) -> Result<(), Failure> {
+        let DiskParts { meta, meta_dir, given_up, maintenance, .. } = &self.parts;
+        absent_dirs::record(meta_dir, meta, written)?;
+
+        for dir in added {
+            tracing::info!(dir = %dir.id(), path = %dir.path().display(), "a chunk directory is now in use");
+            given_up.admit(dir.path());
+            maintenance.add(dir)?;
+        }
+        Ok(())
     }
 
     /// Checks what a start checks of a directory before it claims it. This blocks.
@@ -412,7 +406,7 @@ impl DiskChange<'_> {
 /// Takes a directory out of a record for good. `known` has all directories that the node has ever had.
 pub fn strike_out(record: &mut DiskRecord, dir: &v1::DirReport, known: &[DirRecord]) {
     record.unlist(Path::new(&dir.path));
-    let keys = known.iter().filter(|known| known.id.0 == dir.id).map(|known| known.key.to_string());
+    let keys = known.iter().filter(|known| known.id.0 == dir.id).map(|known| known.key);
     record.removed_keys.extend(keys);
 }
 

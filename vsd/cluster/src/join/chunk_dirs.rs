@@ -116,7 +116,7 @@ impl<'a> DirOpener<'a> {
         if let Some((_, other)) = in_use.iter().find(|(other, _)| *other == key) {
             return Err(ClaimError::Copy(other.clone()));
         }
-        if self.config.has_recorded_dirs() && is_removed(self.config, key) {
+        if self.config.keeps_out(key) {
             return Err(ClaimError::Removed(claimed.path));
         }
         Ok(claimed)
@@ -183,7 +183,7 @@ impl<'a> DirOpener<'a> {
 }
 
 fn is_removed(config: &Config, key: Uuid) -> bool {
-    config.disks.record.removed_keys.contains(&key.to_string())
+    config.disks.record.removed_keys.contains(&key)
 }
 
 /// Opens every configured chunk directory that can be used.

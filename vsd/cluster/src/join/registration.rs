@@ -17,6 +17,14 @@ use vsd_store::storage::identity::ClaimedDir;
 
 const REGISTER_RETRY_DELAY: Duration = Duration::from_millis(500);
 
+/// Whether a node serves its directories as the cluster knows them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ServedDirs {
+    AsRegistered,
+    /// The cluster knows of a fault in a directory that is served as healthy, so the node has to restart.
+    UnnoticedFault,
+}
+
 /// What this node has registered of itself and its directories.
 #[derive(Clone, Debug)]
 pub struct NodeRegistration {
@@ -69,14 +77,13 @@ impl NodeRegistration {
         }
     }
 
-    /// Reports a start without a quorum, and failed syncs. Returns false if the cluster knows of a
-    /// fault in a directory that is served as healthy.
+    /// Reports a start without a quorum, and failed syncs.
     #[boxed]
     pub async fn report_changes(
         &mut self,
         meta: &Meta,
         failed: Vec<(DirId, String)>,
-    ) -> Result<bool, Failure> {
+    ) -> Result<ServedDirs, Failure> {
         if let Some(served_as_healthy) = self.unregistered_dirs.clone() {
             self.register(meta).await?;
             let known = registered_dirs(&meta.read().await?.view(), self.node)?;
@@ -85,12 +92,12 @@ impl NodeRegistration {
                 .iter()
                 .any(|dir| served_as_healthy.contains(&dir.key) && dir.uncleared_fault().is_some())
             {
-                return Ok(false);
+                return Ok(ServedDirs::UnnoticedFault);
             }
         }
 
         self.report_faults(meta, failed).await?;
-        Ok(true)
+        Ok(ServedDirs::AsRegistered)
     }
 
     /// Reports directories whose sync has failed since the last report.
