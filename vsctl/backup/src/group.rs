@@ -12,7 +12,8 @@ use vsctl_base::{context::Context, ui::ProgressReporter};
 
 use crate::format::of_manifest::needed_tracks;
 
-const GROUP_VIDEOS_MAX: usize = 32;
+/// As many as the chunk client keeps idle connections.
+const GROUP_VIDEOS_MAX: usize = 16;
 /// As much as one download has in flight, so that a group needs no faster link than a single video.
 const GROUP_BYTES_MAX: u64 = 8 << 20;
 

@@ -5,14 +5,15 @@ use std::{fs::File, io::Read, path::Path};
 use infer::MatcherType;
 use vs_library::files::kinds::{is_media_extension, lowercase_extension};
 
-const HEAD_BYTES: u64 = 4096;
+const HEAD_BYTES: u16 = 4096;
 /// Packets of MPEG-TS: as broadcast, on Blu-rays, and with parity.
 const PACKET_BYTES: [usize; 3] = [188, 192, 204];
 
 /// Whether to upload the file. One that cannot be read is tried, so that its error is reported.
 pub(crate) fn is_media(path: &Path) -> bool {
-    let mut head = Vec::new();
-    let read = File::open(path).and_then(|file| file.take(HEAD_BYTES).read_to_end(&mut head));
+    let mut head = Vec::with_capacity(HEAD_BYTES.into());
+    let read =
+        File::open(path).and_then(|file| file.take(HEAD_BYTES.into()).read_to_end(&mut head));
     read.is_err() || starts_like_media(&head, &lowercase_extension(path))
 }
 

@@ -231,9 +231,7 @@ impl DiskManager {
     /// Opens the directories of `config` that are not open, and closes the others. It does neither unless the
     /// `required` one opens.
     async fn follow(&self, config: &Config, required: Option<&Path>) -> Result<(), Failure> {
-        let DiskParts {
-meta, store, keys, open_disk, registration, ..
-        } = &self.parts;
+        let DiskParts { meta, store, keys, open_disk, registration, .. } = &self.parts;
 
         // A failed sync must be known before its directory can be opened again (DSK-1).
         if self.report_faults().await? == ServedDirs::UnnoticedFault {
@@ -308,7 +306,11 @@ meta, store, keys, open_disk, registration, ..
 
     /// Tells the other parts of the node about the `added` directories. `written` are all that the journal may still be
     /// written to, also those that are left out now. This blocks.
-    fn announce(&self, added: &[Arc<Directory>], written: &[Arc<Directory>]) -> Result<(), Failure> {
+    fn announce(
+        &self,
+        added: &[Arc<Directory>],
+        written: &[Arc<Directory>],
+    ) -> Result<(), Failure> {
         let DiskParts { meta, meta_dir, given_up, maintenance, .. } = &self.parts;
         absent_dirs::record(meta_dir, meta, written)?;
 

@@ -7,7 +7,7 @@ use std::{
     fs,
     path::{Path, PathBuf},
     sync::Mutex,
-    time::SystemTime,
+    time::{Duration, Instant, SystemTime},
 };
 
 use serde_json::Value;
@@ -22,6 +22,8 @@ use vs_library::{
 use super::text::one_line;
 
 const MIB_MAX: u64 = 1;
+/// A folder without JSON files is listed again after this long, since not every file system updates its date.
+const NO_JSON_AGE_MAX: Duration = Duration::from_secs(1);
 
 /// Why a video from Google Photos has to be private.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -119,6 +121,8 @@ impl Findings {
 /// What the JSON files of one folder say about its videos that have none.
 #[derive(Clone, Copy, Debug, Default)]
 struct FolderSurvey {
+    /// When the folder was listed, if it had no JSON file at all.
+    without_json_at: Option<Instant>,
     is_takeout: bool,
     /// Whether a JSON that matches no file is of a trashed or locked one, or cannot be read.
     has_unmatched_hidden: bool,
@@ -136,18 +140,31 @@ impl FolderSurvey {
         };
         let mut last = lock(&LAST);
         match &*last {
-            Some((path, time, survey)) if path == folder && *time == modified => *survey,
+            Some((path, time, survey))
+                if path == folder && *time == modified && survey.is_recent() =>
+            {
+                *survey
+            }
             _ => last.insert((folder.to_owned(), modified, Self::of(folder))).2,
         }
     }
 
+    fn is_recent(&self) -> bool {
+        self.without_json_at.is_none_or(|at| at.elapsed() < NO_JSON_AGE_MAX)
+    }
+
     fn of(folder: &Path) -> Self {
-        let entries = fs::read_dir(folder).into_iter().flatten().flatten();
-        let names = entries.map(|entry| entry.file_name().to_string_lossy().into_owned());
+        let Ok(entries) = fs::read_dir(folder) else { return Self::default() };
+        let names = entries.flatten().map(|entry| entry.file_name().to_string_lossy().into_owned());
         let (jsons, others): (HashSet<_>, HashSet<_>) =
             names.filter(|name| !name.starts_with("._")).partition(|name| name.ends_with(".json"));
         if jsons.is_empty() {
-            return Self::default();
+            // Some file systems ignore the case of names.
+            let has_other_case = others.iter().any(|name| name.to_lowercase().ends_with(".json"));
+            return Self {
+                without_json_at: (!has_other_case).then(Instant::now),
+                ..Self::default()
+            };
         }
 
         let mut matched = HashSet::new();
@@ -177,6 +194,10 @@ impl FolderSurvey {
 }
 
 pub(crate) fn find_takeout(video: &Path) -> Option<PathBuf> {
+    // That saves trying some twenty names for each video of an ordinary folder.
+    if FolderSurvey::around(video).without_json_at.is_some() {
+        return None;
+    }
     let names = json_names(video.file_name()?.to_str()?);
 
     // A link that leads nowhere is a JSON that cannot be read.
