@@ -411,13 +411,13 @@ fn only_a_leader_whose_port_is_closed_is_replaced_before_the_election_timeout() 
 
     let frozen = cluster.await_leader();
     cluster.freeze(frozen);
-    cluster.await_leader_among(&cluster.others(frozen));
+    assert_ne!(cluster.await_leader_among(&cluster.others(frozen)), frozen);
     cluster.thaw(frozen);
     assert!(!has_hurried(&cluster));
 
     let killed = cluster.await_leader();
     cluster.kill(killed);
-    cluster.await_leader_among(&cluster.others(killed));
+    assert_ne!(cluster.await_leader_among(&cluster.others(killed)), killed);
     assert!(has_hurried(&cluster));
     cluster.assert_raft_safety();
 }

@@ -5,3 +5,4 @@ mod clients;
 mod head_start;
 mod http;
 mod requests;
+mod thumbnails;

@@ -61,7 +61,8 @@ impl UploadedFolder {
 fn unchanged_files_are_reported_as_duplicates_without_an_upload_for_each() {
     let uploaded = UploadedFolder::with_clips(4);
     let tools = uploaded.node.tools();
-    tools.upload(&numbered(Clip::Tiny, 9, &uploaded.node.work_dir()), &[]);
+    let other = tools.upload(&numbered(Clip::Tiny, 9, &uploaded.node.work_dir()), &[]);
+    assert_eq!(tools.show("@last")["id"], other.id);
 
     assert_eq!(uploaded.sessions_of_upload(&[]), 1, "only the one that sets @last");
     assert_eq!(tools.show("@last")["id"], uploaded.id(3));

@@ -976,7 +976,7 @@ pub mod upload_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "Begin"));
             self.inner.unary(req, path, codec).await
         }
-        /// Says which files the library has, so that uploading them would change nothing. It reads none of them.
+        /// Says which files the library has, so that uploading them would change nothing but `@last`. It does not verify their copies.
         pub async fn find_known(
             &mut self,
             request: impl tonic::IntoRequest<super::FindKnownRequest>,
@@ -1144,7 +1144,7 @@ pub mod upload_server {
             &self,
             request: tonic::Request<super::BeginRequest>,
         ) -> std::result::Result<tonic::Response<super::BeginResponse>, tonic::Status>;
-        /// Says which files the library has, so that uploading them would change nothing. It reads none of them.
+        /// Says which files the library has, so that uploading them would change nothing but `@last`. It does not verify their copies.
         async fn find_known(
             &self,
             request: tonic::Request<super::FindKnownRequest>,

@@ -70,7 +70,7 @@ fn a_scan_of_several_pages_pauses_between_them_and_misses_no_asset() {
 
     // work appears in the first page while the second one is worked on
     let leading = cluster.clone();
-    let migrate_both = |leader: std::sync::Arc<Repairer<TestCluster>>| async move {
+    let migrate_both = |leader: Arc<Repairer<TestCluster>>| async move {
         let mut memory = MigrationHistory::default();
         leader
             .migrate_one(&mut memory, &mut ShrinkHistory::default())
@@ -198,7 +198,7 @@ fn pending_version_of_a_dead_leader_is_kept_until_drop_delay() {
     assert_eq!(cluster.jobs()[0].state, JobState::Running, "it is still to be done");
 
     let (cluster, video) = started();
-    let urgent = |leader: std::sync::Arc<Repairer<TestCluster>>| async move {
+    let urgent = |leader: Arc<Repairer<TestCluster>>| async move {
         leader.has_urgent_repairs.store(true, Relaxed);
         leader.run_migrations().await;
     };
