@@ -24,6 +24,7 @@ use vsctl_base::{
 use super::{
     fill_in::mark_as_watched,
     options::{OnDuplicate, VideoOptions},
+    plan::SidecarPlan,
     purpose::{ExportedIdentity, Purpose, SavedFile},
     transfer::{TransferOptions, UploadOutcome},
 };
@@ -35,6 +36,8 @@ pub(super) struct ExportedUpload {
     account: Option<String>,
     /// Whether the uploader may choose ids, owners and dates.
     is_operator: bool,
+    /// The sidecars that go with the last bytes of the file, if any are sent.
+    sent_sidecars: Vec<v1::Sidecar>,
     /// The sidecars that do not fit into the upload.
     later_sidecars: Vec<v1::Sidecar>,
     /// Whether a subtitle or a picture could not be read, or was refused.
@@ -89,6 +92,7 @@ impl ExportedUpload {
             video,
             account: token.map(|token| token.account),
             is_operator,
+            sent_sidecars: Vec::new(),
             later_sidecars: Vec::new(),
             has_lost_sidecar: false,
         };
@@ -100,6 +104,7 @@ impl ExportedUpload {
             outcome.sidecars.clear();
         }
 
+        upload.sent_sidecars.clone_from(&sidecars);
         let options = upload.options(&given.options, identity, sidecars)?;
         Ok(Some((upload, TransferOptions { options, ..given.clone() })))
     }
@@ -164,7 +169,15 @@ impl ExportedUpload {
             return Ok(());
         }
 
-        for sidecar in &self.later_sidecars {
+        // A second video of a known file is listed by its hash alone, and so has none of its sidecars yet.
+        let is_missing = |sidecar: &&v1::Sidecar| {
+            outcome
+                .session
+                .as_ref()
+                .is_some_and(|it| SidecarPlan::of(sidecar, it) == SidecarPlan::Add)
+        };
+        let unsent = Vec::from_iter(self.sent_sidecars.iter().filter(is_missing));
+        for sidecar in unsent.into_iter().chain(&self.later_sidecars) {
             let request = v1::AddTrackRequest {
                 video: id.clone(),
                 sidecar: Some(sidecar.clone()),
