@@ -1,5 +1,12 @@
 //! Uploads the files of a record, as a new video or to repair a damaged one.
 
+use std::{
+    fs::File,
+    io,
+    path::Path,
+    time::{Duration, UNIX_EPOCH},
+};
+
 use vs_core::{
     error::{ErrorCode, Failure},
     limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
@@ -24,7 +31,7 @@ use super::{restorer::Restorer, sidecars};
 use crate::{
     format::contents::{Record, TrackFile},
     joined::{join_tracks_of, local_track},
-    medium::scratch::Scratch,
+    medium::scratch::{Scratch, scratch_error},
 };
 
 impl Restorer<'_> {
@@ -42,6 +49,10 @@ impl Restorer<'_> {
             Some(file) => local_track(self.backup, file, &mut scratch).await?,
             None => join_tracks_of(self.backup, record, &mut scratch).await?,
         };
+        if scratch.contains(&path) {
+            backdate(&path, record).map_err(|error| scratch_error(&error))?;
+        }
+
         let options = match damaged {
             Some(detail) => self.options_for_repair(record, detail).await?,
             None => self.options_for_new_video(record).await?,
@@ -130,6 +141,13 @@ impl Restorer<'_> {
         let purpose = Purpose::Repair { video: record.id.to_string(), file };
         Ok(VideoOptions { on_duplicate: OnDuplicate::Leave, ..plain_options(record, purpose) })
     }
+}
+
+/// Gives a temporary file the date of its video. Otherwise its upload would wait a second to see whether it grows.
+fn backdate(file: &Path, record: &Record) -> io::Result<()> {
+    let ms =
+        if record.file_modified_ms > 0 { record.file_modified_ms } else { record.created_at_ms };
+    File::open(file)?.set_modified(UNIX_EPOCH + Duration::from_millis(ms))
 }
 
 /// A library serves a recording as one file only if it has recorded the tracks itself. So the joined
