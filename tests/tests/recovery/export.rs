@@ -168,15 +168,15 @@ fn a_second_video_of_a_file_gets_its_own_subtitles_back() {
     let tools = old.tools();
 
     // So many lie between the two that the first is stored when the second begins.
-    upload(tools, &["Lake.mp4", "b.mp4", "c.mp4", "d.mp4", "e.mp4"]);
-    must(tools, "upload videos/Lake.mp4 --title Twice --on-duplicate new");
+    upload(tools, &["Alps.mp4", "b.mp4", "c.mp4", "d.mp4", "e.mp4"]);
+    must(tools, "upload videos/Alps.mp4 --title Twice --on-duplicate new");
     fs::write(tools.home().join("words.de.srt"), SUBTITLES).expect("it is written");
     must(tools, "track add Twice words.de.srt");
     must(tools, "export saved");
 
     must(new.tools(), &format!("upload -r {}", tools.home().join("saved").display()));
     let has_subtitles = |title| new.tools().show(title)["tracks"].to_string().contains("subtitle");
-    assert_eq!(["Lake", "Twice"].map(has_subtitles), [false, true]);
+    assert_eq!(["Alps", "Twice"].map(has_subtitles), [false, true]);
 }
 
 /// Begins an upload that names a video and offers its hash, and returns the video of the answer.

@@ -69,8 +69,9 @@ struct Exporter<'a> {
     context: &'a Context,
     folder: ExportFolder<'a>,
     taken: TakenPaths,
-    /// Such as `3/120`, for the progress of the present video.
-    position: String,
+    /// How many videos have been begun, and how many there are.
+    begun: usize,
+    total: usize,
     /// What the export has of each video that is complete and up to date.
     cached: BTreeMap<VideoId, CachedVideo>,
     has_accounts: bool,
@@ -122,7 +123,8 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
         folder,
         has_accounts,
         taken: TakenPaths::default(),
-        position: String::new(),
+        begun: 0,
+        total: 0,
         cached: BTreeMap::new(),
     };
     exporter.find_intact(&mut cache, &inventory).await;
@@ -217,9 +219,10 @@ impl Exporter<'_> {
 
         let ids = Vec::from_iter(videos.iter().map(|(id, _)| *id));
         let mut loader = GroupLoader::new(ViewHistory::Omitted);
+        self.total = ids.len();
         let mut done = 0;
         while done < ids.len() {
-            self.position = format!("{}/{}", done + 1, ids.len());
+            self.begun = done;
             let outcomes = Box::pin(self.export_next(&ids[done..], &mut loader)).await;
 
             for (outcome, (id, video)) in outcomes.into_iter().zip(&videos[done..]) {
@@ -290,6 +293,7 @@ impl Exporter<'_> {
         let unwritten = ids.iter().copied().take_while(|id| !self.cached.contains_key(id));
         let mut planned = Vec::new();
         for video in loader.next_group(unwritten, self.context).await {
+            self.begun += 1;
             planned.push(match video {
                 Ok(video) => self.plan(video).await,
                 Err(failure) => Err(failure),
@@ -349,7 +353,7 @@ impl Exporter<'_> {
     ) -> PathBuf {
         // A file of an earlier run is read in full.
         let progress = self.context.ui.progress_reporter();
-        let name = format!("{} {}", self.position, video.record.title);
+        let name = self.label_of(&video.record.title);
         let task = progress.task(&name);
         task.start_stage("checking", &name, 0, 0, "bytes");
 
@@ -442,6 +446,11 @@ impl Exporter<'_> {
         Ok(())
     }
 
+    /// Such as `3/120 Holiday`, for the progress of the present video.
+    fn label_of(&self, title: &str) -> String {
+        format!("{}/{} {title}", self.begun, self.total)
+    }
+
     async fn download(
         &self,
         reader: &Arc<VideoReader>,
@@ -450,7 +459,7 @@ impl Exporter<'_> {
         progress: &ProgressReporter,
     ) -> Result<(), Failure> {
         create_parent(path)?;
-        let task = &progress.task(&format!("{} {}", self.position, reader.manifest().video.title));
+        let task = &progress.task(&self.label_of(&reader.manifest().video.title));
 
         let source = TrackSource { client: self.context.chunks(), reader, track, task };
         let part_suffix = &format!(".{}.part", track.sha256.short());

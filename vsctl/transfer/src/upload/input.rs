@@ -13,6 +13,7 @@ use super::{
     machine::{Origin, Setup},
     options::VideoOptions,
     plan,
+    purpose::Purpose,
     resume::{ResumeFile, ResumeKey, ResumeRecord, new_upload, not_resumable_warning, stable_text},
     send::{Source, Upload, hash_with_progress, send},
     source::{FileSource, StreamSource},
@@ -34,7 +35,10 @@ pub(super) async fn upload_input(
     outcome: &mut UploadOutcome,
 ) -> Result<v1::Session, Failure> {
     let (source, file_name) = open_source(input, transfer).await?;
-    let task = reporter.task(&outcome.path);
+
+    // The files of a backup are named by their hash.
+    let is_of_backup = matches!(transfer.options.purpose, Purpose::Restore { .. });
+    let task = reporter.task(if is_of_backup { &file_name } else { &outcome.path });
 
     let mut options = transfer.options.for_stream();
     let mut known_hash = None;
