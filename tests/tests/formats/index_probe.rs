@@ -27,7 +27,7 @@ fn ordinary_files_get_the_plan_of_ffprobe() {
     for (name, args) in [
         ("index-first.mp4", format!("{copy} -movflags faststart")),
         ("quicktime.mov", format!("{copy} -video_track_timescale 600")),
-        ("android.mp4", format!("{copy} {PHONE_TAGS}")),
+        ("located.mov", format!("{copy} {PHONE_TAGS}")),
         ("iphone.mov", format!("{copy} {APPLE_TAGS}")),
         ("upright.mp4", format!("{copy} -metadata:s:v rotate=90")),
         ("titled.mp4", format!("{copy} -metadata title=Été -metadata:s:a language=deu")),
@@ -50,12 +50,27 @@ fn other_files_are_left_to_ffprobe() {
         ("fragments.mp4", format!("{PICTURES} {H264} -movflags frag_keyframe+empty_moov")),
         ("older-codec.mp4", format!("{PICTURES} -c:v mpeg4")),
         ("dolby.mp4", format!("{PICTURES} {SOUND} {H264} -c:a ac3")),
-        ("no-pps.mp4", format!("{PICTURES} {H264} -bsf:v filter_units=remove_types=8")),
         ("matroska.mkv", format!("{PICTURES} {H264}")),
     ] {
         let file = generate(scratch.path(), name, &args);
         assert!(compare_with_ffprobe(&file).is_err(), "{name}");
     }
+}
+
+#[test]
+fn a_file_without_picture_parameters_is_left_to_ffprobe() {
+    /// Where `avcC` has the low byte of the length of its first SPS, counted from its name.
+    const SPS_LENGTH_AT: usize = 11;
+
+    let scratch = tempfile::tempdir().expect("a scratch folder");
+    let file = generate(scratch.path(), "plain.mp4", &format!("{PICTURES} {H264}"));
+    let mut bytes = fs::read(&file).expect("it was made");
+    let config = bytes.windows(4).rposition(|name| name == b"avcC").expect("it is H.264");
+    let pps_count_at = config + SPS_LENGTH_AT + 1 + usize::from(bytes[config + SPS_LENGTH_AT]);
+    bytes[pps_count_at] = 0;
+    fs::write(&file, bytes).expect("it is written");
+
+    assert!(compare_with_ffprobe(&file).is_err());
 }
 
 #[test]
