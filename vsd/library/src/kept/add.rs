@@ -20,9 +20,8 @@ use vsd_core_state::{
     meta::{LibraryCommand, View, table::VideoRecord},
 };
 
-use super::limit::check_file_count;
 use crate::{
-    upload::packs::find_for_files,
+    upload::{packs::find_for_files, request_size::check_file_count},
     videos::{files::is_returnable, service::Library},
 };
 

@@ -25,9 +25,9 @@ use vsd_core_state::{
 
 use super::{
     copies::{Reading, Survey, is_needed_for_original, overlap},
-    limit::check_file_count,
     lookup::{Finder, Holder, Lookup},
 };
+use crate::upload::request_size::check_file_count;
 use crate::videos::{
     reader::{NodeReader, OpenVideo},
     service::Library,

@@ -5,6 +5,5 @@
 mod add;
 pub(crate) mod check;
 mod copies;
-pub(crate) mod limit;
 mod lookup;
 pub mod tree;

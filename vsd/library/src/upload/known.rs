@@ -24,9 +24,9 @@ use vsd_meta::Meta;
 use super::{
     begin::{access_of, begin_command, invalid},
     duplicate_proof::{have_disks_answered, is_on_this_node, stored_chunks},
+    request_size::check_file_count,
     sessions::{Uploader, fill_asset, fill_remarks, fill_tier},
 };
-use crate::kept::limit::check_file_count;
 
 /// The video of a known file.
 struct KnownVideo {

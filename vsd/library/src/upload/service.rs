@@ -323,7 +323,7 @@ impl Uploader {
         if record.phase != UploadPhase::Receiving {
             return Err(Failure::new(
                 ErrorCode::Conflict,
-                "this upload was already received in full",
+                "this upload was already received in full, or has ended",
             ));
         }
         Ok(record)

@@ -192,22 +192,19 @@ fn rows<const N: usize>(table: &[u8]) -> Result<impl ExactSizeIterator<Item = [u
 }
 
 /// The ticks per second in an `mvhd` or `mdhd` of version 0.
-pub(in crate::upload) fn timescale_of(header: &[u8]) -> Result<u32, Unusual> {
+pub(crate) fn timescale_of(header: &[u8]) -> Result<u32, Unusual> {
     const TIMESCALE_AT: usize = 12;
     let timescale = u32_at(header, TIMESCALE_AT).filter(|ticks| ticks.cast_signed() > 0);
     timescale.ok_or_else(|| "it has no timescale".into())
 }
 
 /// The content of a full box, unless its fields have 64 bits.
-pub(in crate::upload) fn version_0<'a>(
-    parent: &'a [u8],
-    kind: &[u8; 4],
-) -> Result<&'a [u8], Unusual> {
+pub(crate) fn version_0<'a>(parent: &'a [u8], kind: &[u8; 4]) -> Result<&'a [u8], Unusual> {
     let content = child(parent, kind)?;
     require(content.first() == Some(&0), "a box has a later version")?;
     Ok(content)
 }
 
-pub(in crate::upload) fn child<'a>(parent: &'a [u8], kind: &[u8; 4]) -> Result<&'a [u8], Unusual> {
+pub(crate) fn child<'a>(parent: &'a [u8], kind: &[u8; 4]) -> Result<&'a [u8], Unusual> {
     find(parent, kind).ok_or_else(|| Unusual(format!("it has no {} box", kind.escape_ascii())))
 }

@@ -175,7 +175,7 @@ fn agrees_on_keyframe(units: &[&[u8]], is_sync: bool) -> bool {
 }
 
 /// `None` unless the units fill the sample exactly, and none is empty.
-pub(in crate::upload) fn nal_units(mut sample: &[u8], length_bytes: usize) -> Option<Vec<&[u8]>> {
+pub(crate) fn nal_units(mut sample: &[u8], length_bytes: usize) -> Option<Vec<&[u8]>> {
     let mut units = Vec::new();
     while !sample.is_empty() {
         let length = sample.split_off(..length_bytes)?;

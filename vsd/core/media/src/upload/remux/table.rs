@@ -52,7 +52,7 @@ pub struct VideoCoding {
 }
 
 impl VideoCoding {
-    pub(in crate::upload) fn codec(&self) -> VideoCodec {
+    pub(crate) fn codec(&self) -> VideoCodec {
         if self.is_hevc { VideoCodec::Hevc } else { VideoCodec::H264 }
     }
 }
@@ -95,7 +95,7 @@ impl From<Sample> for SampleRow {
 
 impl Sample {
     /// The position in the file behind its last byte.
-    pub(in crate::upload) fn end(&self) -> u64 {
+    pub(crate) fn end(&self) -> u64 {
         self.offset.saturating_add(self.bytes.into())
     }
 }

@@ -21,7 +21,7 @@ use crate::{
 /// The timescale of video is doubled until it is at least this.
 const VIDEO_TIMESCALE_MIN: u32 = 10_000;
 /// A sample is read at once.
-pub(in crate::upload) const SAMPLE_BYTES_MAX: u32 = 16 << 20;
+pub(crate) const SAMPLE_BYTES_MAX: u32 = 16 << 20;
 /// The longest duration or composition offset of a sample, in seconds.
 const SAMPLE_SECONDS_MAX: u32 = 10;
 /// With this, times of [`SAMPLE_SECONDS_MAX`] fit into 31 bits.
@@ -111,7 +111,7 @@ fn check_bounds(track: &ListedTrack, file_bytes: u64) -> Result<(), Unusual> {
 }
 
 /// When a track begins to be shown.
-pub(in crate::upload) fn start_time(track: &ListedTrack) -> i64 {
+pub(crate) fn start_time(track: &ListedTrack) -> i64 {
     match track.edit {
         Some(edit) => edit.delay.into(),
         None => composition_times(&track.samples).min().unwrap_or(0),
@@ -119,7 +119,7 @@ pub(in crate::upload) fn start_time(track: &ListedTrack) -> i64 {
 }
 
 /// When each sample is shown, before the edit list is applied.
-pub(in crate::upload) fn composition_times(samples: &[Sample]) -> impl Iterator<Item = i64> {
+pub(crate) fn composition_times(samples: &[Sample]) -> impl Iterator<Item = i64> {
     samples.iter().scan(0, |decoded_at, sample| {
         let shown_at = *decoded_at + i64::from(sample.composition_offset);
         *decoded_at += i64::from(sample.duration);

@@ -14,6 +14,6 @@ impl From<&str> for Unusual {
 }
 
 /// Fails with `why` unless the condition holds.
-pub(in crate::upload) fn require(condition: bool, why: &str) -> Result<(), Unusual> {
+pub(crate) fn require(condition: bool, why: &str) -> Result<(), Unusual> {
     if condition { Ok(()) } else { Err(why.into()) }
 }
