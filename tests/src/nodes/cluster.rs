@@ -268,6 +268,12 @@ impl Cluster {
         self.nodes[at].kill();
     }
 
+    /// Kills a node for good. Connections to it are then refused, whereas its link would accept and close them.
+    pub fn kill_with_link(&mut self, at: usize) {
+        self.kill(at);
+        self.links[at] = Link::new();
+    }
+
     pub fn kill_all(&mut self, nodes: &[usize]) {
         nodes.iter().for_each(|at| self.kill(*at));
     }

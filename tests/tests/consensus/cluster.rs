@@ -402,9 +402,11 @@ fn three_nodes_hold_three_replicas_and_any_one_of_them_is_enough() {
 
 #[test]
 fn only_a_leader_whose_port_is_closed_is_replaced_before_the_election_timeout() {
-    let settings = ["metadata.election_timeout=2s", "log.level=info"];
-    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &settings);
-    cluster.await_voters();
+    let settings = ["metadata.election_timeout=2s"];
+    let mut cluster =
+        Cluster::start_timed_with(3, Timing::StandardElections, &settings, |_, node| {
+            node.add_setting("log.level=info,vsd::raft_trace=trace");
+        });
     let has_hurried = |cluster: &Cluster| {
         cluster.all().into_iter().any(|at| cluster.node(at).log().contains("port is closed"))
     };
@@ -416,7 +418,7 @@ fn only_a_leader_whose_port_is_closed_is_replaced_before_the_election_timeout() 
     assert!(!has_hurried(&cluster));
 
     let killed = cluster.await_leader();
-    cluster.kill(killed);
+    cluster.kill_with_link(killed);
     assert_ne!(cluster.await_leader_among(&cluster.others(killed)), killed);
     assert!(has_hurried(&cluster));
     cluster.assert_raft_safety();

@@ -13,6 +13,7 @@ use vsd_core_media::upload::{
 
 use super::remux::{H264, HEVC, HLG, PICTURES, SOUND, generate, probe};
 
+const PQ: &str = "-color_primaries bt2020 -color_trc smpte2084 -colorspace bt2020nc";
 const PHONE_TAGS: &str =
     "-metadata creation_time=2024-05-06T07:08:09Z -metadata location=+48.8577+002.2950/";
 const APPLE_TAGS: &str = "-movflags use_metadata_tags -metadata com.apple.quicktime.make=Apple \
@@ -36,7 +37,7 @@ fn ordinary_files_get_the_plan_of_ffprobe() {
         ("baseline.mp4", format!("{PICTURES} {SOUND} {H264} -profile:v baseline -ac 2 -ar 48000")),
         ("full-range.mov", format!("{PICTURES} {H264} {HLG} -color_range pc")),
         ("hevc.mp4", format!("{PICTURES} {SOUND} {HEVC}")),
-        ("hdr.mov", format!("{PICTURES} {SOUND} {HEVC} {HLG} -pix_fmt yuv420p10le")),
+        ("hdr.mov", format!("{PICTURES} {SOUND} {HEVC} {PQ} -pix_fmt yuv420p10le")),
     ] {
         let file = generate(scratch.path(), name, &args);
         assert_eq!(compare_with_ffprobe(&file), Ok(()), "{name}");

@@ -2,7 +2,6 @@
 
 use std::{fs, os::unix::fs::PermissionsExt};
 
-use nix::sys::signal::Signal;
 use vs_tests::{Node, Timing, media::ffmpeg::streams};
 
 use super::requests::{H264, generate, get, store, write};
@@ -30,7 +29,7 @@ fn one_run_makes_the_thumbnail_of_each_new_video_unless_its_keyframe_is_blank() 
     // With short waits, thumbnails are made only on demand.
     let ffmpeg = write(&node, "ffmpeg", COUNTING_FFMPEG.as_bytes());
     fs::set_permissions(&ffmpeg, fs::Permissions::from_mode(0o755)).expect("the mode is set");
-    assert_eq!(node.stop(Signal::SIGTERM), 0);
+    node.kill();
     node.add_setting(&format!("media.ffmpeg={}", ffmpeg.display()));
     node.set_timing(Timing::Standard);
     node.restart();

@@ -2,7 +2,6 @@
 
 use std::{collections::BTreeSet, fs};
 
-use futures::executor::block_on;
 use serde_json::json;
 use tempfile::TempDir;
 use vs_core::{hash::Hash, id::VideoId, unit::DAY_MS};
@@ -16,6 +15,11 @@ use crate::{
     },
     medium::place::BackupPlace,
 };
+
+/// Runs a step of a backup, which writes its files on the threads of a runtime.
+pub(super) fn block_on<T>(step: impl Future<Output = T>) -> T {
+    tokio::runtime::Builder::new_current_thread().build().expect("it starts").block_on(step)
+}
 
 pub(super) fn id(number: u8) -> VideoId {
     VideoId::from_random([number; 16])

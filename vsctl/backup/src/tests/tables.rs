@@ -2,11 +2,10 @@
 
 use std::{collections::BTreeMap, fs};
 
-use futures::executor::block_on;
 use serde_json::{Value, json};
 use vs_wire::v1;
 
-use super::support::{TempBackup, id};
+use super::support::{TempBackup, block_on, id};
 use crate::{
     format::{
         contents::write_checked,
