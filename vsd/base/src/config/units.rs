@@ -64,7 +64,10 @@ impl<'de> Deserialize<'de> for RateOrAuto {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         match String::deserialize(deserializer)?.as_str() {
             "auto" => Ok(Self::Auto),
-            rate => unit::parse_rate(rate).map(ByteRate).map(Self::Fixed).map_err(D::Error::custom),
+            text => match unit::parse_rate(text) {
+                Ok(rate) => Ok(Self::Fixed(ByteRate(rate))),
+                Err(why) => Err(D::Error::custom(format!("{why}; or use \"auto\""))),
+            },
         }
     }
 }
