@@ -96,7 +96,7 @@ pub fn decode(path: &Path, stream: usize, kind: &str) -> Decoded {
     command.args(["-map", &format!("0:{stream}"), "-dn"]);
     if kind == "video" {
         // one line per frame
-        command.args(["-vsync", "passthrough", "-f", "framecrc", "pipe:1"]);
+        command.args(["-fps_mode", "passthrough", "-f", "framecrc", "pipe:1"]);
         count(
             &mut command,
             |bytes| {

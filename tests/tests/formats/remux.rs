@@ -68,7 +68,10 @@ fn ordinary_files_get_the_tracks_of_ffmpeg() {
         ("no-edits.mp4", format!("{PICTURES} {SOUND} {H264} -bf 0 -use_editlist 0")),
         ("negative.mp4", format!("{PICTURES} {SOUND} {H264} -movflags negative_cts_offsets")),
         ("late-sound.mp4", format!("{PICTURES} -itsoffset 0.7 {SOUND} {H264}")),
-        ("late-pictures.mp4", format!("-itsoffset 0.7 {PICTURES} {SOUND} {H264} -vsync 0")),
+        (
+            "late-pictures.mp4",
+            format!("-itsoffset 0.7 {PICTURES} {SOUND} {H264} -fps_mode passthrough"),
+        ),
         ("hevc.mp4", format!("{PICTURES} {SOUND} {HEVC}")),
         ("hdr.mov", format!("{PICTURES} {SOUND} {HEVC} {HLG} -pix_fmt yuv420p10le")),
         ("full-range.mov", format!("{PICTURES} {H264} {HLG} -color_range pc")),

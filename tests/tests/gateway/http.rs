@@ -515,7 +515,7 @@ fn empty_edits_are_patched_at_unchanged_length_and_sync() {
 /// The mean brightness of each frame, after a filter.
 fn grey(media: &[u8], filter: &str) -> Vec<u8> {
     let args = format!(
-        "-v error -i - -vf {filter},scale=1:1,format=gray -vsync passthrough -f rawvideo -"
+        "-v error -i - -vf {filter},scale=1:1,format=gray -fps_mode passthrough -f rawvideo -"
     );
     run_with(bare("ffmpeg").args(args.split(' ')), media).ok().into_inner().stdout
 }

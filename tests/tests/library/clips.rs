@@ -39,7 +39,7 @@ fn upload_lesson(tools: &Tools) -> (String, PathBuf) {
 
 /// The MD5 of each picture, as it is decoded.
 pub(super) fn pictures(file: &Path) -> Vec<String> {
-    let args = ["-map", "0:v", "-vsync", "passthrough", "-f", "framemd5", "-"];
+    let args = ["-map", "0:v", "-fps_mode", "passthrough", "-f", "framemd5", "-"];
     let listed =
         run(bare("ffmpeg").args(["-nostdin", "-v", "error", "-i"]).arg(file).args(args)).ok().out();
     let frames = listed.lines().filter(|line| !line.starts_with('#'));

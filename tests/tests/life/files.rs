@@ -58,7 +58,7 @@ pub(super) fn subtitles(folder: &Path, number: usize) -> PathBuf {
 pub(super) fn pictures_md5(file: &Path) -> String {
     let mut command = program::bare("ffmpeg");
     command.args(["-nostdin", "-v", "error", "-i"]).arg(file);
-    command.args(["-map", "0:v", "-vsync", "passthrough", "-f", "md5", "-"]);
+    command.args(["-map", "0:v", "-fps_mode", "passthrough", "-f", "md5", "-"]);
     program::run(&mut command).ok().out()
 }
 

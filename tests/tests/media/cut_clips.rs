@@ -59,8 +59,9 @@ fn shown_frames(track: &Path) -> Vec<u32> {
     let pixels = track.with_extension("gray");
     let mut decode = bare("ffmpeg");
     decode.args("-nostdin -y -v error -noautorotate -ignore_editlist 1 -i".split(' ')).arg(track);
-    decode
-        .args("-vsync passthrough -vf scale=10:1:flags=area -pix_fmt gray -f rawvideo".split(' '));
+    decode.args(
+        "-fps_mode passthrough -vf scale=10:1:flags=area -pix_fmt gray -f rawvideo".split(' '),
+    );
     assert_eq!(run(decode.arg(&pixels)).ok().err, "");
 
     let number =

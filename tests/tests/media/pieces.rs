@@ -45,7 +45,7 @@ fn decoded(path: &Path, format: &str) -> Vec<u8> {
 fn worst_picture_error(source: &Path, made: &Path) -> usize {
     const PIXELS: usize = 128 * 72;
     let [source, made] =
-        [source, made].map(|path| decoded(path, "-vsync passthrough -pix_fmt gray -f rawvideo"));
+        [source, made].map(|path| decoded(path, "-fps_mode passthrough -pix_fmt gray -f rawvideo"));
     assert_eq!(source.len(), made.len());
 
     let errors: Vec<_> = source.iter().zip(made).map(|(a, b)| usize::from(a.abs_diff(b))).collect();
@@ -88,7 +88,7 @@ fn pieces_of_separate_runs_join_exactly_and_keep_their_urls_when_they_become_a_t
     tools.configure(&[ONLY_WATCHED]);
     // The GOPs are open, the frame rate varies, and one picture stands for 3 s.
     let args = format!(
-        "-t 22 -c:a ac3 -vf select='mod(n+1,7)*not(between(t,9,12))' -vsync vfr \
+        "-t 22 -c:a ac3 -vf select='mod(n+1,7)*not(between(t,9,12))' -fps_mode vfr \
          {HEVC}:keyint=38:open-gop=1:scenecut=0"
     );
     let id = &tools.upload(&generate(&node, "open.mkv", "128x72:r=10", &args), &[]).id;

@@ -22,8 +22,9 @@ fn the_ladder_has_the_times_and_keys_of_its_source_and_is_never_above_it() {
     let tools = node.tools();
     let wide = generate(&node, "wide.mp4", "1920x1080:r=4", &format!("-t 1 {H264}"));
     // the frame rate varies, and two keyframes are 8 s apart
-    let args =
-        format!("-t 14 {H264} -vf select='mod(n+1,7)' -vsync vfr -force_key_frames 0,2,4.4,12.4");
+    let args = format!(
+        "-t 14 {H264} -vf select='mod(n+1,7)' -fps_mode vfr -force_key_frames 0,2,4.4,12.4"
+    );
     let upright = generate(&node, "upright.mkv", "480x854:r=5000/1001", &args);
     let [wide, upright] =
         [wide, upright].map(|path| tools.upload(&path, &["--renditions", "auto"]).id);

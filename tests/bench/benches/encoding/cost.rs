@@ -20,7 +20,7 @@ use crate::{
 const ONE_RUN: [&str; 2] = ["--set", "worker.jobs=1"];
 /// The settings of a rendition, with the fewest keyframes that HLS is played with.
 const WHOLE_ARGS: &str = "-c:v libx264 -preset veryfast -crf 21 -maxrate 2500k -bufsize 5000k -threads 4 \
-                          -sc_threshold 0 -g 144 -vsync passthrough -c:a aac -aac_coder fast -ac 2 -b:a 160k";
+                          -sc_threshold 0 -g 144 -fps_mode passthrough -c:a aac -aac_coder fast -ac 2 -b:a 160k";
 
 struct Encoded {
     seconds: f64,
