@@ -32,7 +32,7 @@ fn is_urgent(command: &Command) -> bool {
         Batch { entries } => entries.iter().any(|entry| is_urgent(&entry.command)),
         Access(command) => !is_login_or_audit(command),
         Tier(command) => !is_tier_status(command),
-        Library(command) => !is_viewing_or_backup_note(command),
+        Library(command) => !is_viewing_or_bookkeeping(command),
         Stream { command, .. } => !matches!(**command, StreamCommand::NotePeak { .. }),
         Events(command) => !matches!(
             **command,
@@ -93,12 +93,17 @@ fn is_login_or_audit(command: &AccessCommand) -> bool {
     }
 }
 
-fn is_viewing_or_backup_note(command: &LibraryCommand) -> bool {
+fn is_viewing_or_bookkeeping(command: &LibraryCommand) -> bool {
     use LibraryCommand::*;
 
     matches!(
         command,
-        ProgressPut { .. } | WatchTimeAdd { .. } | ServedBytesAdd { .. } | BackupListed { .. }
+        ProgressPut { .. }
+            | WatchTimeAdd { .. }
+            | ServedBytesAdd { .. }
+            | BackupListed { .. }
+            | OriginalRequired { .. }
+            | TracksChecked { .. }
     )
 }
 

@@ -68,6 +68,12 @@ impl ApplyContext<'_, '_> {
             LibraryCommand::PackIndexed { upload, ballot, files } => {
                 self.pack_indexed(*upload, *ballot, files)?;
             }
+            LibraryCommand::OriginalRequired { upload, ballot } => {
+                self.original_required(*upload, *ballot)?;
+            }
+            LibraryCommand::TracksChecked { asset, mismatches } => {
+                self.tracks_checked(*asset, mismatches)?;
+            }
             LibraryCommand::ProgressPut { reports } => self.progress_put(reports)?,
             LibraryCommand::WatchTimeAdd { watched_ms } => self.watch_time_add(watched_ms)?,
             LibraryCommand::ServedBytesAdd { bytes } => self.served_bytes_add(bytes)?,

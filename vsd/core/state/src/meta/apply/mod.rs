@@ -28,6 +28,7 @@ pub(crate) mod jobs;
 mod journal;
 mod library;
 mod links;
+mod mismatches;
 pub(crate) mod misplaced;
 mod nightly_backup;
 pub(crate) mod node_goals;

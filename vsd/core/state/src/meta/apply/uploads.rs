@@ -180,6 +180,7 @@ impl ApplyContext<'_, '_> {
             objects: Default::default(),
             lost_tracks: Vec::new(),
             track_owners: None,
+            mismatches: None,
         })
     }
 

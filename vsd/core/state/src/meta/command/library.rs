@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
-    id::{AccountId, Ballot, UploadId, VideoId},
+    id::{AccountId, AssetId, Ballot, UploadId, VideoId},
     media::kept_range::KeptRange,
 };
 use vs_library::{
@@ -25,6 +25,7 @@ use crate::meta::table::{
     accounts::Principals,
     edit_basis::EditBasis,
     folders::FolderRename,
+    mismatch::TrackMismatch,
     receipts::{Receipt, Received},
     sent::{FileReport, ReportKind, Sender, SentFile, SentName},
     sources::PurgedSource,
@@ -157,6 +158,17 @@ pub enum LibraryCommand {
         ballot: Ballot,
         files: Vec<KeptFile>,
     },
+    /// A track of an upload has failed its check, so the upload keeps its original, whatever it asked for. It needs command
+    /// version 26.
+    OriginalRequired {
+        upload: UploadId,
+        ballot: Ballot,
+    },
+    /// The copied tracks of a stored asset were checked, and these have failed. It needs command version 26.
+    TracksChecked {
+        asset: AssetId,
+        mismatches: Vec<TrackMismatch>,
+    },
 }
 
 impl LibraryCommand {
@@ -170,7 +182,9 @@ impl LibraryCommand {
             | Self::RemnantsErase { .. }
             | Self::ErasureEnd { .. }
             | Self::FilesNamed { .. }
-            | Self::PackIndexed { .. } => true,
+            | Self::PackIndexed { .. }
+            | Self::OriginalRequired { .. }
+            | Self::TracksChecked { .. } => true,
             _ => false,
         }
     }

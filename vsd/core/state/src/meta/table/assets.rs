@@ -26,6 +26,7 @@ use super::{
     cluster::{EndedIncarnations, incarnation_of},
     counters::{self, Counter},
     jobs::is_zero,
+    mismatch::TrackMismatch,
     renditions::{RenditionRecord, rendition_of_draft},
     tiers::{ObjectHistory, TierAssignment},
     unplayable::UnplayableCause,
@@ -39,8 +40,10 @@ use crate::meta::{
 
 /// Most streams of a source that are stored.
 pub const SOURCE_STREAMS_MAX: usize = 200;
-/// Raise this when a probe finds out more than before. Stored videos are then probed again.
-pub const PROBE_REVISION: u32 = 1;
+/// What an upload finds out about its file. Revision 2 checks the copied tracks.
+pub const PROBE_REVISION: u32 = 2;
+/// The first revision that kept chapters, the date and the details of tracks.
+pub const DETAILS_REVISION: u32 = 1;
 
 /// The stage of an asset's life.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -259,6 +262,9 @@ pub struct AssetRecord {
     /// Read it with [`View::track_owners`], since assets from before command version 26 have none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub track_owners: Option<TrackOwners>,
+    /// What the background check has found, or `None` if it has not run. It needs command version 26.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mismatches: Option<Vec<TrackMismatch>>,
 }
 
 /// The videos of each added track, by its name. A track without an entry was made from the file, and all videos show it.
@@ -489,7 +495,7 @@ impl AssetRecord {
         self.status == IngestStatus::Ready
             && self.original().is_some()
             && !self.options.is_pack
-            && revision < Some(PROBE_REVISION)
+            && revision < Some(DETAILS_REVISION)
     }
 
     /// Whether a job should be opened that extracts its closed captions.
@@ -797,6 +803,7 @@ mod tests {
             objects: ObjectHistory { written_index: number, ..ObjectHistory::default() },
             lost_tracks: vec![Hash::of(text.as_bytes())],
             track_owners: Some(TrackOwners::default()),
+            mismatches: Some(Vec::new()),
         }
     }
 

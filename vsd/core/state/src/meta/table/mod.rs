@@ -25,6 +25,7 @@ pub mod groups;
 pub mod jobs;
 pub mod journal;
 pub mod layouts;
+pub mod mismatch;
 pub mod nodes;
 pub mod notes;
 pub mod parts;
@@ -69,6 +70,7 @@ pub use jobs::{
     JOB_LOG_LINES_MAX, JOBS_ENDED_MAX, JOBS_OPEN_MAX, JobKind, JobMark, JobNote, JobRecord,
     JobState,
 };
+pub use mismatch::{Mismatch, TrackMismatch};
 pub use nodes::{NODES_MAX, NodeRecord, NodeSpec, Role};
 pub use playlists::{PlaylistKind, PlaylistRecord};
 pub use rejection::{Reason, Rejection, Subject};

@@ -452,6 +452,10 @@ fn commands_of_all_releases_still_decode() {
         include_bytes!("../golden/commands-v26-closing.bin"),
     );
     assert_written_as(&super::packs::entries(), include_bytes!("../golden/commands-v26-packs.bin"));
+    assert_written_as(
+        &super::mismatches::entries(),
+        include_bytes!("../golden/commands-v26-checks.bin"),
+    );
 }
 
 #[test]

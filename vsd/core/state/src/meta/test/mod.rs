@@ -22,6 +22,7 @@ mod kinds;
 mod ladder;
 mod library;
 pub mod live;
+mod mismatches;
 mod nodes;
 mod notifiers;
 mod organisation;

@@ -1,0 +1,83 @@
+//! How a copied track can differ from what its file means, and which stored tracks do.
+
+use serde::{Deserialize, Serialize};
+use vs_core::{hash::Hash, manifest::Track};
+
+use super::assets::{AssetRecord, IngestStatus};
+
+/// The first [`PROBE_REVISION`](super::assets::PROBE_REVISION) under which uploads checked their copied tracks.
+const CHECKED_REVISION: u32 = 2;
+
+/// Why a copy of a stream does not play as the file does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Mismatch {
+    /// The container changes the configuration of the codec, and a track has room for only one.
+    ConfigChanges,
+    /// The copy would have packets that only prepare the decoder for a later edit.
+    HiddenPackets,
+    RepeatedTimes,
+    /// Frames are reordered, but their times are those of decoding.
+    MissingOffsets,
+    /// The samples of the audio last longer or shorter than its times say.
+    AudioDrift,
+    /// The packets of a stream that may have one of these faults could not be listed.
+    Unchecked,
+}
+
+impl Mismatch {
+    pub const ALL: [Self; 6] = [
+        Self::ConfigChanges,
+        Self::HiddenPackets,
+        Self::RepeatedTimes,
+        Self::MissingOffsets,
+        Self::AudioDrift,
+        Self::Unchecked,
+    ];
+
+    /// The reason for users. It ends the note of a stream that was transcoded for it.
+    #[must_use]
+    pub fn reason(self) -> &'static str {
+        match self {
+            Self::ConfigChanges => "the settings of its codec change within the file",
+            Self::HiddenPackets => "the file's edits hide parts of it",
+            Self::RepeatedTimes => "some of its frames have the same time",
+            Self::MissingOffsets => "its reordered frames have no presentation times",
+            Self::AudioDrift => "its length does not agree with its timestamps",
+            Self::Unchecked => "its packets could not be checked",
+        }
+    }
+}
+
+/// A stored track that has failed its check. It is named by its hash, so the entry lapses when the track is replaced.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TrackMismatch {
+    pub track: Hash,
+    pub mismatch: Mismatch,
+}
+
+impl AssetRecord {
+    /// Whether its tracks were copied from a file by a release that did not check them, and nobody has since.
+    #[must_use]
+    pub fn needs_check(&self) -> bool {
+        let Some(source) = &self.source else { return false };
+        let is_uploaded_file = self.sha256.is_some() && !self.options.is_pack;
+
+        self.status == IngestStatus::Ready
+            && is_uploaded_file
+            && source.probe_revision < Some(CHECKED_REVISION)
+            && self.mismatches.is_none()
+    }
+
+    /// Returns how one of its tracks differs from the file, if a check has found that.
+    #[must_use]
+    pub fn mismatch_of(&self, track: &Track) -> Option<Mismatch> {
+        let found = self.mismatches.as_ref()?.iter().find(|it| it.track == track.sha256)?;
+        Some(found.mismatch)
+    }
+
+    #[must_use]
+    pub fn has_mismatch(&self) -> bool {
+        self.tracks.iter().any(|track| self.mismatch_of(track).is_some())
+    }
+}
