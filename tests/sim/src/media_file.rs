@@ -174,7 +174,8 @@ impl MediaFile {
         let mut streams =
             vec![r#"{"index":0,"codec_type":"data","codec_name":"bin_data"}"#.to_owned()];
         let cluster = r#""codec_type":"video","codec_name":"h264","width":64,"height":36,"pix_fmt":"yuv420p""#;
-        let audio = r#""codec_type":"audio","codec_name":"aac","sample_rate":"48000","channels":2"#;
+        // At this rate, a frame of 2,048 samples lasts `FRAME_MS`.
+        let audio = r#""codec_type":"audio","codec_name":"aac","sample_rate":"819","channels":2"#;
         for track in self.tracks() {
             let of = match track {
                 VIDEO => cluster,

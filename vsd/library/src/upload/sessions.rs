@@ -41,7 +41,7 @@ use vsd_core_media::{
         lease::DeclinedUploads,
         segment::SEGMENT_BYTES_MAX,
         state::UploadState,
-        warnings::{single_copy_warning, source_warnings},
+        warnings::{correction_notices, single_copy_warning, source_warnings},
     },
 };
 use vsd_core_state::meta::table::track_owners::HiddenTracks;
@@ -547,6 +547,7 @@ pub(super) fn fill_remarks(
     asset: &AssetRecord,
 ) -> Result<(), Failure> {
     session.warnings = source_warnings(asset);
+    session.notices.extend(correction_notices(asset));
     let presentation = Presentation::load(view, asset)?;
     session.notices.extend(presentation.as_ref().and_then(Presentation::browser_notice));
     Ok(())
@@ -595,7 +596,10 @@ fn has_guessed_date(video: &VideoRecord, asset: &AssetRecord) -> bool {
 
 /// Says what has become of a stored copy that could not be read.
 fn fill_repair(session: &mut v1::Session, record: &UploadRecord) {
+    let is_unplayable = matches!(record.phase, UploadPhase::Ended(UploadEnd::Unplayable { .. }));
     match record.repair.outcome {
+        // A file without tracks is tried again in each upload, which repairs nothing if it fails again.
+        Some(RepairOutcome::Replaced) if is_unplayable => {}
         Some(RepairOutcome::Replaced) => session
             .notices
             .push("the library's copy of this file was unusable and was replaced with this one".into()),

@@ -52,7 +52,7 @@ pub fn silent_frame(format: &AudioFormat) -> Bytes {
 }
 
 /// RFC 6716, 3.1.
-fn opus_samples(packet: &[u8]) -> Option<u32> {
+pub(crate) fn opus_samples(packet: &[u8]) -> Option<u32> {
     let table_of_contents = *packet.first()?;
     let each = match usize::from(table_of_contents >> 3) {
         silk @ 0..12 => [480, 960, 1_920, 2_880][silk % 4],
@@ -65,6 +65,23 @@ fn opus_samples(packet: &[u8]) -> Option<u32> {
         _ => packet.get(1)? & 0x3f,
     };
     Some(each * u32::from(frames))
+}
+
+/// The block size in the header of a frame of FLAC (RFC 9639, 9.1).
+pub(crate) fn flac_samples(frame: &[u8]) -> Option<u32> {
+    let [0xff, 0xf8 | 0xf9, sizes, _, number @ ..] = frame else { return None };
+
+    // An uncommon size follows the number of the frame, which is coded like UTF-8.
+    let number_bytes = number.first()?.leading_ones().max(1) as usize;
+    let uncommon = number.get(number_bytes..)?;
+    match sizes >> 4 {
+        0 => None,
+        1 => Some(192),
+        code @ 2..=5 => Some(144 << code),
+        6 => Some(u32::from(*uncommon.first()?) + 1),
+        7 => Some(u32::from(u16::from_be_bytes(*uncommon.first_chunk()?)) + 1),
+        code => Some(1 << code),
+    }
 }
 
 /// A frame whose channels have no bands (ISO/IEC 14496-3, 4.4.2).

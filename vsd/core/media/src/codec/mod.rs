@@ -7,6 +7,7 @@ pub mod captions;
 pub mod colour_matrix;
 pub mod dated_frames;
 pub mod nal;
+pub(crate) mod picture_order;
 pub mod picture_size;
 pub(crate) mod sequence_header;
 pub mod video;

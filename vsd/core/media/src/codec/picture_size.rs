@@ -7,6 +7,9 @@ const H264_PLAIN_PROFILES: [u32; 3] = [66, 77, 88];
 const CHROMA_420: u32 = 1;
 const CHROMA_422: u32 = 2;
 const CHROMA_444: u32 = 3;
+/// Two of the ways in which H.264 codes the order of its pictures.
+const ORDER_IN_SLICES: u32 = 0;
+const ORDER_IN_CYCLE: u32 = 1;
 
 /// How the colours of a picture are sampled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,6 +31,11 @@ impl PixelLayout {
 }
 
 pub(crate) struct H264Picture {
+    /// The id of its SPS.
+    pub(super) id: u32,
+    /// The lengths of two fields in the header of a slice. Most streams that reorder frames have the second.
+    pub(super) frame_number_bits: u32,
+    pub(super) order_bits: Option<u32>,
     pub(crate) size: (u32, u32),
     pub(super) layout: PixelLayout,
     /// Whether a frame may consist of two fields.
@@ -35,6 +43,8 @@ pub(crate) struct H264Picture {
 }
 
 pub(super) struct HevcPicture {
+    /// The id of its SPS.
+    pub(super) id: u32,
     pub(super) size: (u32, u32),
     pub(super) chroma: u32,
     /// The temporal layers above the first.
@@ -50,7 +60,7 @@ pub(crate) fn of_h264(sps: &[u8]) -> Option<H264Picture> {
 pub(super) fn read_h264(bits: &mut Bits<'_>) -> Option<H264Picture> {
     let profile = bits.number(8)?;
     bits.skip(16); // constraints, level
-    bits.golomb()?; // id
+    let id = bits.golomb()?;
 
     let mut chroma = CHROMA_420;
     let mut layout = PixelLayout::Yuv420;
@@ -63,8 +73,15 @@ pub(super) fn read_h264(bits: &mut Bits<'_>) -> Option<H264Picture> {
         }
     }
 
-    bits.golomb()?; // length of frame numbers
-    skip_picture_order(bits)?;
+    let frame_number_bits = bits.golomb()?.checked_add(4)?;
+    let order_bits = match bits.golomb()? {
+        ORDER_IN_SLICES => Some(bits.golomb()?.checked_add(4)?),
+        ORDER_IN_CYCLE => {
+            skip_order_cycle(bits)?;
+            None
+        }
+        _ => None,
+    };
     bits.golomb()?; // reference frames
     bits.skip(1); // gaps
 
@@ -76,23 +93,20 @@ pub(super) fn read_h264(bits: &mut Bits<'_>) -> Option<H264Picture> {
     let coded = (macroblock_columns.checked_mul(16)?, macroblock_rows.checked_mul(16)?);
     let (width, field_height) = cropped(bits, chroma, coded)?;
     Some(H264Picture {
+        id,
+        frame_number_bits,
+        order_bits,
         size: (width, field_height.checked_mul(fields)?),
         layout,
         is_interlaced: fields == 2,
     })
 }
 
-fn skip_picture_order(bits: &mut Bits<'_>) -> Option<()> {
-    match bits.golomb()? {
-        0 => bits.skip_golombs(1),
-        1 => {
-            bits.skip(1);
-            bits.skip_golombs(2)?;
-            let cycle = bits.golomb()?;
-            bits.skip_golombs(cycle)
-        }
-        _ => Some(()),
-    }
+fn skip_order_cycle(bits: &mut Bits<'_>) -> Option<()> {
+    bits.skip(1);
+    bits.skip_golombs(2)?;
+    let cycle = bits.golomb()?;
+    bits.skip_golombs(cycle)
 }
 
 fn skip_scaling_lists(bits: &mut Bits<'_>, lists: u32) -> Option<()> {
@@ -137,10 +151,10 @@ pub(super) fn read_hevc(bits: &mut Bits<'_>) -> Option<HevcPicture> {
         bits.skip(2 * (8 - sublayers) + announced);
     }
 
-    bits.golomb()?; // id
+    let id = bits.golomb()?;
     let chroma = read_chroma(bits)?;
     let coded = (bits.golomb()?, bits.golomb()?);
-    Some(HevcPicture { size: cropped(bits, chroma, coded)?, chroma, sublayers })
+    Some(HevcPicture { id, size: cropped(bits, chroma, coded)?, chroma, sublayers })
 }
 
 fn read_chroma(bits: &mut Bits<'_>) -> Option<u32> {

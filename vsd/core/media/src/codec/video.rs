@@ -87,6 +87,38 @@ pub(crate) fn has_all_parameter_sets(codec: VideoCodec, config: &[u8]) -> bool {
     }
 }
 
+/// Whether the content of an `hvcC` is empty, or misses a kind of parameter set.
+pub(crate) fn is_hevc_config_incomplete(config: &[u8]) -> bool {
+    let is_readable = parameter_sets(VideoCodec::Hevc, config).is_some();
+    config.is_empty() || (is_readable && !has_all_parameter_sets(VideoCodec::Hevc, config))
+}
+
+/// Returns the content of an `hvcC` with the parameter sets that it misses, if this keyframe has them.
+pub(crate) fn completed_hevc_config(config: &[u8], keyframe: &[u8]) -> Option<Vec<u8>> {
+    const ARRAY_COUNT_AT: usize = 22;
+    let listed = parameter_sets(VideoCodec::Hevc, config)?;
+
+    let mut completed = [&config[..ARRAY_COUNT_AT], &[3]].concat();
+    for kind in [nal::HEVC_VPS, nal::HEVC_SPS, nal::HEVC_PPS] {
+        let is_of_kind = |unit: &&[u8]| nal::hevc_type(unit) == kind;
+        let mut sets = Vec::from_iter(listed.iter().copied().filter(is_of_kind));
+        if sets.is_empty() {
+            sets.extend(nal::split_at_lengths(keyframe).filter(is_of_kind));
+        }
+
+        completed.put_u8(kind);
+        completed.put_u16(sets.len().try_into().ok()?);
+        for set in sets {
+            completed.put_u16(set.len().try_into().ok()?);
+            completed.put_slice(set);
+        }
+    }
+
+    let is_usable =
+        completed.len() <= CONFIG_BYTES_MAX && has_all_parameter_sets(VideoCodec::Hevc, &completed);
+    is_usable.then_some(completed)
+}
+
 pub(crate) fn is_sps(codec: VideoCodec, unit: &[u8]) -> bool {
     match codec {
         VideoCodec::H264 => nal::h264_type(unit) == nal::H264_SPS,
@@ -104,7 +136,7 @@ fn is_delimiter(codec: VideoCodec, unit: &[u8]) -> bool {
 }
 
 /// ISO/IEC 14496-15, 5.3.3.1 and 8.3.3.1.
-fn parameter_sets(codec: VideoCodec, config: &[u8]) -> Option<Vec<&[u8]>> {
+pub(super) fn parameter_sets(codec: VideoCodec, config: &[u8]) -> Option<Vec<&[u8]>> {
     // No encoder that streams uses shorter lengths than four bytes.
     let lists_after = |at: usize| (config.get(at)? & 3 == 3).then(|| &config[at + 1..]);
     let mut sets = Vec::new();

@@ -1,12 +1,12 @@
 //! Makes all tracks of a file: in one pass, and in further ones for those that fail.
 //!
-//! A track that cannot be copied is trimmed or transcoded in the next pass. If ffmpeg itself fails,
-//! the tracks of its pass are halved until the one that causes it is alone.
+//! A track that cannot be copied, or that fails its [check](super::check), is trimmed or transcoded in the next pass. If
+//! ffmpeg itself fails, the tracks of its pass are halved until the one that causes it is alone.
 //!
 //! A kill says nothing about the file, so it costs no single track. The first kill interrupts the
 //! conversion, and the second abandons it as a whole.
 
-use std::{sync::Arc, time::Duration};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use futures::FutureExt;
 use vs_core::{
@@ -14,11 +14,13 @@ use vs_core::{
     manifest::{Track, TrackKind},
 };
 use vsd_core_cluster::cluster::NodeHost;
-use vsd_core_state::meta::table::SourceInfo;
+use vsd_core_state::meta::table::{Mismatch, SourceInfo};
 
 use super::{
+    check::source::Suspects,
     cutter::TrackError,
-    find_trim::{TrimError, find_trim},
+    excerpt::ExcerptError,
+    find_trim::find_trim,
     host::{MediaHost, ProcessError, ProcessingStage, UploadEvent, unless_cancelled},
     pass::{FinishedTrack, PassError, PassOutcome, TrackMaker, run_pass},
     remux::timeline::may_be_ordinary,
@@ -58,6 +60,9 @@ pub(crate) struct Conversion {
     pub(crate) media: MediaPlan,
     /// The tracks of each pass that is left. The last one is next.
     passes: Vec<Vec<TrackPlan>>,
+    is_source_checked: bool,
+    /// The streams that have failed their check.
+    pub(crate) mismatches: BTreeMap<usize, Mismatch>,
     restarts: u32,
     was_killed: bool,
     /// Why no track is made, after ffmpeg was killed twice.
@@ -82,6 +87,8 @@ impl Conversion {
         Self {
             passes: if tracks.is_empty() { Vec::new() } else { vec![tracks] },
             media,
+            is_source_checked: false,
+            mismatches: BTreeMap::new(),
             restarts: 0,
             was_killed: false,
             abandoned: None,
@@ -101,15 +108,88 @@ impl Conversion {
         });
     }
 
-    /// The tracks that the passes which are left are to make, in the order of their streams.
+    /// The tracks that the passes which are left are to make, in the order of the plan.
     pub(crate) fn planned_tracks(&self) -> Vec<Track> {
         let mut plans: Vec<_> = self.passes.iter().flatten().collect();
-        plans.sort_by_key(|plan| plan.stream);
+        plans.sort_by_key(|plan| self.media.place_of(plan.stream));
         plans.into_iter().map(|plan| plan.track.clone()).collect()
     }
 
     /// Runs the passes that are left, until each track is made or lost.
     pub(crate) async fn run<W: MediaHost>(
+        &mut self,
+        writer: &TrackWriter<'_, W>,
+        file_bytes: u64,
+        until: Until,
+    ) -> Result<(), Interruption> {
+        let host = writer.host;
+        match self.check_source(host, file_bytes).boxed().await {
+            Err(Interruption::Killed(why)) => return self.on_killed(why),
+            checked => checked?,
+        }
+
+        self.run_passes(writer, file_bytes, until).await?;
+
+        // The order of the plan says which video plays.
+        let media = &self.media;
+        self.made.sort_by_key(|made| {
+            (made.track.kind == TrackKind::Poster, media.place_of(made.stream))
+        });
+        Ok(())
+    }
+
+    /// Checks once what only the file can tell about the streams that are to be copied.
+    async fn check_source(
+        &mut self,
+        host: &impl MediaHost,
+        file_bytes: u64,
+    ) -> Result<(), Interruption> {
+        if self.is_source_checked {
+            return Ok(());
+        }
+
+        let copied = self.passes.iter().flatten().filter(|plan| plan.is_copied());
+        let streams = Vec::from_iter(copied.map(|plan| plan.stream));
+        let finding =
+            unless_cancelled(host, Suspects::find(host, &self.media, file_bytes, &streams));
+        let suspects = finding.await.flatten().map_err(Interruption::Failed)?;
+
+        let found = match suspects.check(host).await {
+            Ok(found) => found,
+            Err(error) => {
+                self.reason_to_transcode(error)?;
+                suspects.streams().into_iter().map(|it| (it, Mismatch::Unchecked)).collect()
+            }
+        };
+        self.correct(host, &found);
+        self.is_source_checked = true;
+        Ok(())
+    }
+
+    /// Has the passes that are left transcode these streams.
+    pub(crate) fn correct(&mut self, host: &impl MediaHost, found: &BTreeMap<usize, Mismatch>) {
+        let mut passes = std::mem::take(&mut self.passes);
+        for plan in passes.iter_mut().flatten() {
+            if let Some(mismatch) = found.get(&plan.stream) {
+                *plan = self.corrected(host, plan.clone(), *mismatch);
+            }
+        }
+        self.passes = passes;
+    }
+
+    fn corrected(
+        &mut self,
+        host: &impl MediaHost,
+        plan: TrackPlan,
+        mismatch: Mismatch,
+    ) -> TrackPlan {
+        self.mismatches.insert(plan.stream, mismatch);
+        let corrected = plan.corrected(mismatch);
+        self.announce_fallback(host, &corrected, mismatch.reason());
+        corrected
+    }
+
+    async fn run_passes<W: MediaHost>(
         &mut self,
         writer: &TrackWriter<'_, W>,
         file_bytes: u64,
@@ -198,8 +278,6 @@ impl Conversion {
             self.passes.extend(next.into_iter().filter(|tracks| !tracks.is_empty()));
             host.on_event(UploadEvent::TracksFinished(self.made.len() + self.lost.len()));
         }
-
-        self.made.sort_by_key(|made| (made.track.kind == TrackKind::Poster, made.stream));
         Ok(())
     }
 
@@ -223,7 +301,10 @@ impl Conversion {
 
         if maker == TrackMaker::Remuxer {
             // No track is transcoded unless ffmpeg cannot copy it either.
-            let failure = pass.failed.iter().find(|(_, error)| *error != TrackError::HiddenStart);
+            let is_fault_of_file = |error: &TrackError| {
+                matches!(error, TrackError::HiddenStart | TrackError::Mismatch(_))
+            };
+            let failure = pass.failed.iter().find(|(_, error)| !is_fault_of_file(error));
             if let Some((_, error)) = failure {
                 self.leave_to_ffmpeg(host, &error.to_string());
                 return pass.failed.into_iter().map(|(plan, _)| plan).collect();
@@ -268,25 +349,28 @@ impl Conversion {
                 }
                 return Ok(TrackPlan { trim: Some(Arc::new(trim)), ..plan });
             }
-            Err(
-                TrimError::Interrupted(failure)
-                | TrimError::Process(ProcessError::NotRunnable(failure)),
-            ) => {
-                return Err(Interruption::Failed(failure));
-            }
-            Err(TrimError::Unfit(why) | TrimError::Process(ProcessError::Failed(why))) => why,
-            Err(TrimError::Process(ProcessError::Killed(why))) => {
-                return Err(Interruption::Killed(why));
-            }
-            Err(TrimError::Process(ProcessError::Crashed(why) | ProcessError::TimedOut(why))) => {
-                self.was_stopped = true;
-                why
-            }
+            Err(error) => self.reason_to_transcode(error)?,
         };
 
         let transcoded = plan.transcoded();
         self.announce_fallback(host, &transcoded, &why);
         Ok(transcoded)
+    }
+
+    /// Returns why a stream is transcoded after its excerpt has failed, unless the file is not the cause.
+    fn reason_to_transcode(&mut self, error: ExcerptError) -> Result<String, Interruption> {
+        match error {
+            ExcerptError::Interrupted(failure)
+            | ExcerptError::Process(ProcessError::NotRunnable(failure)) => {
+                Err(Interruption::Failed(failure))
+            }
+            ExcerptError::Process(ProcessError::Killed(why)) => Err(Interruption::Killed(why)),
+            ExcerptError::Unfit(why) | ExcerptError::Process(ProcessError::Failed(why)) => Ok(why),
+            ExcerptError::Process(ProcessError::Crashed(why) | ProcessError::TimedOut(why)) => {
+                self.was_stopped = true;
+                Ok(why)
+            }
+        }
     }
 
     /// Whether a pass that is left transcodes video.
@@ -352,6 +436,11 @@ impl Conversion {
     ) -> Vec<TrackPlan> {
         let mut again = Vec::new();
         for (plan, error) in failed {
+            if let TrackError::Mismatch(mismatch) = error {
+                again.push(self.corrected(host, plan, mismatch));
+                continue;
+            }
+
             let track = &plan.track.name;
             let why = error.to_string();
             let next = plan.clone().fallback(error == TrackError::HiddenStart);

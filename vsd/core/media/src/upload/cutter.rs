@@ -6,18 +6,26 @@ use bytes::{Bytes, BytesMut};
 use vs_core::{
     manifest::TrackKind,
     media::{
-        boxes::find,
-        mp4::{Fragment, Header, Mp4Piece, Splitter},
+        boxes::{find, find_in_visual_entry},
+        mp4::{Fragment, Header, Mp4Piece, Sample, Splitter},
     },
     subtitles,
 };
+use vsd_core_state::meta::table::Mismatch;
 
 use super::{
+    check::track::TrackCheck,
     segment::{MediaSegment, SEGMENT_BYTES_MAX, Segmenter},
     track_plan::{ADTS, ConversionMode, MediaPlan, TrackPlan},
     trim::joiner::Joiner,
 };
-use crate::codec::captions::{CaptionDetector, codec_with_captions};
+use crate::{
+    codec::{
+        captions::{CaptionDetector, codec_with_captions},
+        video::{completed_hevc_config, is_hevc_config_incomplete},
+    },
+    frames::init_edit::with_codec_config,
+};
 
 /// A track may be longer than the uploaded file by this much, and by this factor.
 const TRACK_GROWTH_BYTES: u64 = 256 << 20;
@@ -44,6 +52,8 @@ pub(crate) enum TrackError {
     HiddenStart,
     #[error("its timestamps jump by {} s", .0 / 1_000_000)]
     ClockJump(u64),
+    #[error("{}", .0.reason())]
+    Mismatch(Mismatch),
 }
 
 fn failed(why: impl ToString) -> TrackError {
@@ -56,6 +66,11 @@ pub(crate) struct Cutter<'a> {
     pub(crate) plan: &'a TrackPlan,
     /// Known before the first segment. Subtitles and posters have none.
     pub(crate) init: Bytes,
+    /// Known from the first fragment on.
+    header: Option<Header>,
+    check: Option<TrackCheck>,
+    /// A gap in audio may be a jump of the clock, which shows only when the video gets there too.
+    defers_mismatch: bool,
     /// For trimmed video, the joiner that rewrites ffmpeg's output before the splitter gets it.
     joiner: Option<Joiner<'a>>,
     splitter: Splitter,
@@ -91,6 +106,9 @@ impl<'a> Cutter<'a> {
             plan,
             joiner: trim.map(|trim| Joiner::new(trim, &plan.codec)),
             init: Bytes::new(),
+            header: None,
+            check: None,
+            defers_mismatch: media.keeps_gaps && plan.track.kind == TrackKind::Audio,
             splitter: Splitter::default(),
             segmenter: Segmenter::default(),
             whole: BytesMut::new(),
@@ -132,7 +150,7 @@ impl<'a> Cutter<'a> {
                 Mp4Piece::Init(_) => return Err(failed("ffmpeg wrote a second MP4 header")),
                 Mp4Piece::Fragment(fragment) => {
                     self.check(&fragment)?;
-                    self.look_for_captions(&fragment);
+                    self.read_samples(&fragment)?;
                     segments.extend(self.segmenter.push(&fragment).map_err(failed)?);
                 }
             }
@@ -158,6 +176,7 @@ impl<'a> Cutter<'a> {
                 fragments: Vec::new(),
             });
         }
+        self.require_match()?;
         self.joiner.take().map_or(Ok(()), Joiner::finish).map_err(failed)?;
         std::mem::take(&mut self.splitter).finish().map_err(failed)?;
         self.segmenter.finish().ok_or_else(|| failed("ffmpeg wrote no frames"))
@@ -198,16 +217,55 @@ impl<'a> Cutter<'a> {
         }
     }
 
-    fn look_for_captions(&mut self, fragment: &Fragment) {
-        let Some(codec) = codec_with_captions(&self.plan.track.codec) else { return };
-        if self.captions.has_found_text {
-            return;
+    /// Checks the samples of a fragment, and looks for captions in them.
+    fn read_samples(&mut self, fragment: &Fragment) -> Result<(), TrackError> {
+        if self.header.is_none() {
+            self.begin(fragment)?;
+        }
+        let samples = self.header.as_ref().and_then(|header| fragment.samples(header));
+        let samples = samples.unwrap_or_default();
+
+        if let Some(codec) = codec_with_captions(&self.plan.track.codec)
+            && !self.captions.has_found_text
+        {
+            samples.iter().for_each(|frame| self.captions.push(codec, &frame.data));
         }
 
-        let frames = Header::of_init(&self.init).and_then(|header| fragment.samples(&header));
-        for frame in frames.unwrap_or_default() {
-            self.captions.push(codec, &frame.data);
+        if let Some(check) = &mut self.check {
+            check.push(&samples);
         }
+        if self.defers_mismatch { Ok(()) } else { self.require_match() }
+    }
+
+    /// Completes the init segment from the first fragment, and starts the check.
+    fn begin(&mut self, first: &Fragment) -> Result<(), TrackError> {
+        let header = Header::of_init(&self.init).ok_or_else(|| failed("its header is damaged"))?;
+        self.complete_hevc_config(&first.samples(&header).unwrap_or_default())?;
+
+        if self.plan.is_checked() {
+            self.check = TrackCheck::new(&self.plan.track, &self.init, &header);
+        }
+        self.header = Some(header);
+        Ok(())
+    }
+
+    /// An `hvc1` track must have its parameter sets in its header, but the file may have them only in its frames.
+    fn complete_hevc_config(&mut self, samples: &[Sample]) -> Result<(), TrackError> {
+        let trak = find(&self.init, b"moov").and_then(|moov| find(moov, b"trak"));
+        let config = trak.and_then(|trak| find_in_visual_entry(trak, b"hvcC"));
+        let Some(config) = config.filter(|config| is_hevc_config_incomplete(config)) else {
+            return Ok(());
+        };
+
+        let completed = samples.first().and_then(|it| completed_hevc_config(config, &it.data));
+        let init = completed.and_then(|config| with_codec_config(&self.init, b"hvcC", &config));
+        self.init = init.ok_or_else(|| failed("its header has no parameter sets"))?.into();
+        Ok(())
+    }
+
+    fn require_match(&self) -> Result<(), TrackError> {
+        let mismatch = self.check.as_ref().and_then(|check| check.mismatch);
+        mismatch.map_or(Ok(()), |mismatch| Err(TrackError::Mismatch(mismatch)))
     }
 
     /// Players of fragmented files show frames that an edit list hides. So there may be none,

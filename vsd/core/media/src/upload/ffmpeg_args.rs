@@ -1,11 +1,12 @@
 //! The command line of ffmpeg for one pass over a file, for ffmpeg 4.4 and later.
 
 use vs_core::{manifest::TrackKind, media::picture::deinterlace_filter};
+use vsd_core_state::meta::table::Mismatch;
 
 use super::{
     audio_mix::AudioMix,
     colours::{BT709_TAGS, OVER_BLACK, Recolouring},
-    track_plan::{ADTS, ConversionMode, DISCONTINUOUS, MediaPlan, TrackPlan},
+    track_plan::{ADTS, ConversionMode, DISCONTINUOUS, MediaPlan, Purpose, TrackPlan},
     trim::opening::AV1_CUT_FILTER,
 };
 
@@ -22,6 +23,13 @@ const VIDEO_ENCODER: &str = "-c:v libx264 -preset veryfast -crf 20 -pix_fmt yuv4
 const MUXER: &str = "-strict experimental -movflags \
                                 +delay_moov+default_base_moof+frag_keyframe+skip_trailer \
                                 -frag_duration 1900000 -max_muxing_queue_size 4096 -f mp4";
+
+/// Stretches audio by up to a tenth once it is 20 ms from its times, and fills gaps of more than 100 ms with silence.
+const FOLLOW_TIMES: &str = "aresample=async=4800:min_comp=0.02:min_hard_comp=0.1";
+/// Drops each frame that is not later than the one before.
+const DROP_REPEATED_TIMES: &str = r"select=not(lte(t\,prev_selected_t))";
+/// Carries closed captions. It has no deinterlacer, because those of ffmpeg 6.1 and later drop captions of soft pulldown.
+const CAPTION_CARRIER: &str = "-vf scale=16:16";
 
 /// Major and minor version of libavformat, which builds from git have too.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -108,11 +116,13 @@ pub fn pass_args(
         .collect()
 }
 
-/// What has to be known of a video stream before it can be [trimmed](super::trim).
+/// What has to be known of a stream before it can be copied or [trimmed](super::trim).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Excerpt<'a> {
     /// A line for each frame.
     FrameList { stream: usize },
+    /// A line for each packet of these streams, with a hash of its side data. Unlike the other list, it has no flags.
+    SideData { streams: &'a [usize] },
     /// The first visible frames as MP4, made by an encoder with these arguments.
     Opening { stream: usize, frames: usize, encoder: &'a str },
 }
@@ -124,6 +134,10 @@ impl Excerpt<'_> {
         let (flags, output) = match self {
             Self::FrameList { stream } => {
                 ("-fflags +genpts", format!("-map 0:{stream} -c copy -f framecrc"))
+            }
+            Self::SideData { streams } => {
+                let maps = String::from_iter(streams.iter().map(|it| format!("-map 0:{it} ")));
+                ("-fflags +genpts", format!("{maps} -c copy -f framehash -hash adler32"))
             }
             // The init segment of the copy says how the picture is turned.
             Self::Opening { stream, frames, encoder } => (
@@ -148,6 +162,14 @@ fn picture_args(plan: &TrackPlan) -> String {
     if plan.codec == "av1" {
         filters.push(AV1_CUT_FILTER.to_owned());
     }
+    match plan.purpose {
+        Purpose::Captions => return CAPTION_CARRIER.to_owned(),
+        Purpose::Correction(Mismatch::RepeatedTimes) => {
+            filters.push(DROP_REPEATED_TIMES.to_owned())
+        }
+        Purpose::Correction(Mismatch::MissingOffsets) => filters.push(undo_decoder_delay(plan)),
+        _ => {}
+    }
     filters.push(deinterlace_filter(plan.track.width, plan.track.height).to_owned());
     if plan.pixels.has_alpha {
         filters.push(OVER_BLACK.to_owned());
@@ -162,8 +184,24 @@ fn picture_args(plan: &TrackPlan) -> String {
     format!("-vf {},{} {BT709_TAGS}", filters.join(","), recolouring.filter())
 }
 
+/// The filter that times frames which have no presentation times. ffmpeg gives each the time of the packet that made the
+/// decoder release it, which is late by the frames that it holds back, and gives those at the end one time.
+fn undo_decoder_delay(plan: &TrackPlan) -> String {
+    let fps_milli = if plan.track.fps_milli == 0 { 25_000 } else { plan.track.fps_milli };
+    let frame = format!("1000/{fps_milli}/TB");
+    let time = format!("PTS-{}*{frame}", plan.coding.reordered_frames);
+
+    let later = format!(r"if(gt({time}\,PREV_OUTPTS+{frame}/2)\,{time}\,PREV_OUTPTS+{frame})");
+    format!(r"setpts=if(N\,{later}\,PTS)")
+}
+
 /// The arguments that select the stream of a track, and mix its channels.
-fn map_args(TrackPlan { stream, mode, track, mix, .. }: &TrackPlan) -> String {
+fn map_args(TrackPlan { stream, mode, track, mix, purpose, .. }: &TrackPlan) -> String {
+    let filter = match purpose {
+        Purpose::Correction(_) => format!("{},{FOLLOW_TIMES}", mix.filter()),
+        _ => mix.filter(),
+    };
+
     match mix {
         _ if track.kind != TrackKind::Audio || *mode != ConversionMode::Transcode => {
             format!("-map 0:{stream}")
@@ -175,9 +213,9 @@ fn map_args(TrackPlan { stream, mode, track, mix, .. }: &TrackPlan) -> String {
             } else {
                 format!("[0:{right_stream}]apad[right];[0:{stream}][right]")
             };
-            format!("-filter_complex {inputs}{}[pair{stream}] -map [pair{stream}]", mix.filter())
+            format!("-filter_complex {inputs}{filter}[pair{stream}] -map [pair{stream}]")
         }
-        _ => format!("-map 0:{stream} -af {}", mix.filter()),
+        _ => format!("-map 0:{stream} -af {filter}"),
     }
 }
 

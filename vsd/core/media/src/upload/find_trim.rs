@@ -1,11 +1,10 @@
 //! Runs ffmpeg for the first two steps of [trimming](super::trim): the list of frames, and the
 //! opening.
 
-use vs_core::error::Failure;
-
 use super::{
+    excerpt::{ExcerptError, read_excerpt, unfit},
     ffmpeg_args::Excerpt,
-    host::{MediaHost, ProcessError, Program, unless_cancelled},
+    host::MediaHost,
     segment::SEGMENT_BYTES_SOFT,
     track_plan::TrackPlan,
     trim::{
@@ -19,22 +18,11 @@ use super::{
 const OPENING_FRAMES_MAX: usize = 2_000;
 const TOO_FAR: &str = "its first keyframe is too far from the cut";
 
-/// Why a stream has no trim.
-#[derive(Debug)]
-pub(super) enum TrimError {
-    /// The stream cannot be trimmed by copying, and must be transcoded.
-    Unfit(String),
-    Process(ProcessError),
-    /// ffmpeg cannot be started, or processing stops.
-    Interrupted(Failure),
-}
-
-fn unfit(why: impl ToString) -> TrimError {
-    TrimError::Unfit(why.to_string())
-}
-
 /// Finds the cut of a video stream, and encodes its opening.
-pub(super) async fn find_trim(host: &impl MediaHost, plan: &TrackPlan) -> Result<Trim, TrimError> {
+pub(super) async fn find_trim(
+    host: &impl MediaHost,
+    plan: &TrackPlan,
+) -> Result<Trim, ExcerptError> {
     let stream = plan.stream;
     let mut finder = CutFinder::default();
     read_excerpt(host, Excerpt::FrameList { stream }, |bytes| finder.push(bytes).map_err(unfit))
@@ -63,25 +51,4 @@ pub(super) async fn find_trim(host: &impl MediaHost, plan: &TrackPlan) -> Result
     let opening = Opening::read(&mp4, cut.opening)
         .ok_or_else(|| unfit("the frames before its first keyframe cannot be decoded"))?;
     Ok(Trim { cut, opening })
-}
-
-/// Passes all of an excerpt to `take`.
-async fn read_excerpt(
-    host: &impl MediaHost,
-    excerpt: Excerpt<'_>,
-    mut take: impl FnMut(&[u8]) -> Result<(), TrimError> + Send,
-) -> Result<(), TrimError> {
-    let started = unless_cancelled(host, host.start_excerpt(excerpt)).await;
-    let mut program = started.flatten().map_err(TrimError::Interrupted)?;
-
-    let reading = async {
-        while let Some((_, bytes)) = program.read().await.map_err(TrimError::Process)? {
-            take(&bytes)?;
-        }
-        // Errors in the file are noted by the pass that follows.
-        program.wait().await.map(drop).map_err(TrimError::Process)
-    };
-    let ended = unless_cancelled(host, reading).await;
-    program.kill().await;
-    ended.map_err(TrimError::Interrupted)?
 }

@@ -5,9 +5,11 @@
 //! invalid value is an error with a readable reason.
 
 pub(crate) mod audio_mix;
+pub(crate) mod check;
 pub(crate) mod colours;
 pub(crate) mod convert;
 mod cutter;
+pub(crate) mod excerpt;
 pub(crate) mod unplayable;
 
 pub mod ffmpeg_args;
@@ -17,6 +19,7 @@ pub mod head_start;
 pub mod host;
 pub mod index;
 pub mod lease;
+mod lines;
 mod naming;
 pub mod ordinary;
 pub(crate) mod original;

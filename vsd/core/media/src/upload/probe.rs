@@ -265,6 +265,10 @@ impl Stream {
         self.has_disposition("attached_pic")
     }
 
+    pub(super) fn is_default(&self) -> bool {
+        self.has_disposition("default")
+    }
+
     fn has_disposition(&self, name: &str) -> bool {
         self.disposition.get(name).is_some_and(|value| *value != 0)
     }

@@ -452,7 +452,19 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
 
         conversion.report_start(&self.writer);
         conversion.run(&self.writer, self.bytes, Until::End).await?;
+        if !self.record.options.keep_original && !conversion.mismatches.is_empty() {
+            return self.require_original().await;
+        }
         self.commit_or_reject(conversion, &sidecars).await
+    }
+
+    /// Makes the upload keep its original, because a track has failed its check. The next attempt stores it, and keeps the
+    /// tracks.
+    async fn require_original(&self) -> Result<(), AttemptError> {
+        let upload = self.record.id;
+        self.propose(LibraryCommand::OriginalRequired { upload, ballot: self.ballot() }.into())
+            .await?;
+        Err(AttemptError::NewBallot)
     }
 
     /// Derives the original from the tracks that were made, with the recipes that were made behind

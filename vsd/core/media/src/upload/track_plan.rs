@@ -14,7 +14,7 @@ use vs_core::{
 use vsd_core_state::meta::{
     apply::publish::SOURCE_TEXT_CHARS_MAX,
     table::{
-        SourceInfo, SourceStream,
+        Mismatch, SourceInfo, SourceStream,
         assets::{PROBE_REVISION, SOURCE_STREAMS_MAX},
     },
 };
@@ -89,6 +89,19 @@ pub struct TrackPlan {
     pub(crate) pixels: PixelTags,
     /// How the video is trimmed, if at all. Determined right before the track's pass.
     pub(crate) trim: Option<Arc<Trim>>,
+    pub(crate) purpose: Purpose,
+}
+
+/// What a stream is converted for. It decides about the filters of one that is transcoded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    Playback,
+    /// Playback, after the track has failed its check in this way.
+    Correction(Mismatch),
+    /// Playback of audio whose gaps could not be filled.
+    PlaybackWithGaps,
+    /// Only the closed captions are needed, so the picture is as small as possible.
+    Captions,
 }
 
 impl TrackPlan {
@@ -122,6 +135,11 @@ impl MediaPlan {
     /// Whether one of ffprobe's names for the container is among these.
     pub(crate) fn is_container(&self, names: &[&str]) -> bool {
         self.source.container.split(',').any(|name| names.contains(&name))
+    }
+
+    /// The position of a stream's track among those that are planned.
+    pub(crate) fn place_of(&self, stream: usize) -> Option<usize> {
+        self.tracks.iter().position(|plan| plan.stream == stream)
     }
 
     /// Records what has become of a stream.
@@ -203,6 +221,22 @@ impl TrackPlan {
         self
     }
 
+    /// The plan that transcodes the stream, and puts right what its check has found.
+    pub(crate) fn corrected(self, mismatch: Mismatch) -> Self {
+        Self { purpose: Purpose::Correction(mismatch), ..self.transcoded() }
+    }
+
+    /// Whether it is video or audio that keeps its packets.
+    pub(crate) fn is_copied(&self) -> bool {
+        self.track.kind.is_audio_or_video() && self.mode != ConversionMode::Transcode
+    }
+
+    /// Whether its fragments are checked. Transcoded audio keeps the gaps of its stream, unless it is corrected.
+    pub(crate) fn is_checked(&self) -> bool {
+        let is_audio = self.track.kind == TrackKind::Audio;
+        self.purpose == Purpose::Playback && (self.is_copied() || is_audio)
+    }
+
     /// Whether ffmpeg copies it as SubStation Alpha, which our own converter reads.
     pub(crate) fn is_substation(&self) -> bool {
         self.codec == "ass" && self.mode == ConversionMode::Copy
@@ -213,6 +247,10 @@ impl TrackPlan {
     #[must_use]
     pub fn fallback(self, hidden: bool) -> Option<Self> {
         match (self.mode, self.track.kind) {
+            // ffmpeg fills a gap with silence all at once, and has too little memory for one of an hour.
+            (_, TrackKind::Audio) if self.purpose == Purpose::Correction(Mismatch::AudioDrift) => {
+                Some(Self { purpose: Purpose::PlaybackWithGaps, ..self })
+            }
             (ConversionMode::Transcode, _) | (_, TrackKind::Original) => None,
             (_, TrackKind::Subtitle) => Some(Self { mode: ConversionMode::Transcode, ..self }),
             (ConversionMode::Copy, TrackKind::Audio | TrackKind::Video) if hidden => {
@@ -305,6 +343,7 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
     }
 
     join_mono_pairs(&probe, &mut tracks, &mut source);
+    put_default_video_first(&probe, &mut tracks);
 
     let has_both = [TrackKind::Video, TrackKind::Audio]
         .iter()
@@ -336,6 +375,21 @@ fn describe_excess(streams: &[Stream]) -> Option<SourceStream> {
     let (first, last) = streams.first().zip(streams.last())?;
     let why = format!("streams {} to {} exceed {BEYOND_LIMIT}", first.index, last.index);
     Some(SourceStream { note: Some(left_out(&why)), ..first.describe() })
+}
+
+/// Everything plays the first video track of an asset, so the one that the file marks as its default gets that place. It
+/// keeps its name.
+fn put_default_video_first(probe: &Probe, tracks: &mut [TrackPlan]) {
+    let is_video = |plan: &TrackPlan| plan.track.kind == TrackKind::Video;
+    let is_default = |plan: &TrackPlan| {
+        is_video(plan) && probe.streams.iter().any(|it| it.index == plan.stream && it.is_default())
+    };
+
+    if let Some((first, default)) =
+        tracks.iter().position(is_video).zip(tracks.iter().position(is_default))
+    {
+        tracks[first..=default].rotate_right(1);
+    }
 }
 
 /// Makes one stereo track of two neighbouring mono streams that are marked left and right, as
@@ -455,6 +509,7 @@ impl Stream {
             },
             pixels: PixelTags::of(self),
             trim: None,
+            purpose: Purpose::Playback,
         };
         match (kind, mode) {
             (TrackKind::Subtitle, _) => {
@@ -509,6 +564,26 @@ mod tests {
         assert_eq!(plan.source.streams[2].language, None, "a hostile language is dropped");
         let noted = plan.source.streams.iter().filter(|stream| stream.note.is_some()).count();
         assert_eq!(noted, 5);
+    }
+
+    #[test]
+    fn the_default_video_comes_first_and_keeps_its_name() {
+        let names = |defaults: [u8; 3]| {
+            let video = |(index, default): (usize, u8)| {
+                serde_json::json!({
+                    "index": index, "codec_type": "video", "codec_name": "h264", "width": 64,
+                    "height": 64, "pix_fmt": "yuv420p", "disposition": { "default": default },
+                })
+            };
+            let streams = Vec::from_iter(defaults.into_iter().enumerate().map(video));
+            let probe = serde_json::json!({ "streams": streams }).to_string();
+            let plan = plan_media(probe.as_bytes()).expect("playable");
+            Vec::from_iter(plan.tracks.into_iter().map(|plan| plan.track.name))
+        };
+
+        assert_eq!(names([0, 0, 1]), ["v2", "v0", "v1"]);
+        assert_eq!(names([1, 1, 0]), ["v0", "v1", "v2"]);
+        assert_eq!(names([0, 0, 0]), ["v0", "v1", "v2"]);
     }
 
     #[test]

@@ -12,7 +12,7 @@ use vs_core::{
 };
 use vsd_core_state::meta::{
     TableError, View,
-    table::{AssetRecord, SourceStream},
+    table::{AssetRecord, Mismatch, SourceStream},
 };
 
 use super::{
@@ -35,6 +35,7 @@ pub fn source_warnings(asset: &AssetRecord) -> Vec<String> {
         warnings.push(DOLBY_VISION_5.to_owned());
     }
     warnings.extend(spatial_warning(asset));
+    warnings.extend(mismatch_warnings(asset));
     if !asset.lost_tracks.is_empty() {
         warnings.push(format!(
             "{} with subtitles or a poster could not be read when the video was repaired; add the \
@@ -43,6 +44,37 @@ pub fn source_warnings(asset: &AssetRecord) -> Vec<String> {
         ));
     }
     warnings
+}
+
+/// A sentence for each stream that was transcoded because a copy would not play as the file does.
+#[must_use]
+pub fn correction_notices(asset: &AssetRecord) -> Vec<String> {
+    let streams = asset.source.iter().flat_map(|source| &source.streams).enumerate();
+
+    let notice = |(at, stream): (usize, &SourceStream)| {
+        let note = stream.note.as_ref()?;
+        let reason =
+            Mismatch::ALL.map(Mismatch::reason).into_iter().find(|it| note.ends_with(it))?;
+        Some(format!(
+            "{} stream {at} was transcoded, because {reason}; the original is kept",
+            stream.kind
+        ))
+    };
+    streams.filter_map(notice).collect()
+}
+
+/// A sentence for each stored track that has failed the background check.
+fn mismatch_warnings(asset: &AssetRecord) -> impl Iterator<Item = String> {
+    let remedy = if asset.original().is_some() {
+        "it is made again from the original once the disks have room, or by `vsctl video reprocess`"
+    } else {
+        "the original was not kept, so upload the file again, and remove this video"
+    };
+
+    asset.tracks.iter().filter_map(move |track| {
+        let reason = asset.mismatch_of(track)?.reason();
+        Some(format!("track {} may not play correctly, because {reason}; {remedy}", track.name))
+    })
 }
 
 fn stream_warning(

@@ -6,11 +6,11 @@ use std::ops::Range;
 
 use vs_core::text::counted;
 
+use crate::upload::lines::Lines;
+
 /// The flags of a packet in ffmpeg. A line without any is a keyframe.
 const KEY_FLAG: u32 = 1;
 const DISCARD_FLAG: u32 = 4;
-
-const LINE_BYTES_MAX: usize = 4_096;
 
 /// Which frames of a stream are played.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,15 +58,15 @@ pub enum CutError {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct ListedFrame {
+pub(crate) struct ListedFrame {
     time: i64,
     is_key: bool,
-    is_hidden: bool,
+    pub(crate) is_hidden: bool,
 }
 
 impl ListedFrame {
     /// Reads `stream, dts, pts, duration, size, checksum[, F=0xFLAGS]…`.
-    fn parse(line: &str) -> Option<Self> {
+    pub(crate) fn parse(line: &str) -> Option<Self> {
         let mut fields = line.split(',').map(str::trim);
         let time = fields.nth(2)?.parse().ok()?;
         let flags = match fields.find_map(|field| field.strip_prefix("F=0x")) {
@@ -80,7 +80,7 @@ impl ListedFrame {
 /// Goes through the list once, in any slices, and keeps none of it.
 #[derive(Debug, Default)]
 pub struct CutFinder {
-    line: Vec<u8>,
+    lines: Lines,
     frames: usize,
     /// The number and the time of the first visible keyframe.
     join: Option<(usize, i64)>,
@@ -101,19 +101,9 @@ impl CutFinder {
     /// # Errors
     /// When a line describes no frame.
     pub fn push(&mut self, bytes: &[u8]) -> Result<(), CutError> {
-        for slice in bytes.split_inclusive(|byte| *byte == b'\n') {
-            self.line.extend_from_slice(slice);
-            if self.line.len() > LINE_BYTES_MAX {
-                return Err(CutError::Unreadable);
-            }
-            if !slice.ends_with(b"\n") {
-                continue;
-            }
-
-            let line = std::mem::take(&mut self.line);
-            if !line.starts_with(b"#") {
-                let frame = str::from_utf8(&line).ok().and_then(ListedFrame::parse);
-                self.add(frame.ok_or(CutError::Unreadable)?);
+        for line in self.lines.push(bytes).ok_or(CutError::Unreadable)? {
+            if !line.starts_with('#') {
+                self.add(ListedFrame::parse(&line).ok_or(CutError::Unreadable)?);
             }
         }
         Ok(())

@@ -1,0 +1,257 @@
+//! Finds what a copy of a stream would lose without a trace: a later configuration of its codec, and the marks of packets that
+//! an edit hides.
+//!
+//! The index of an MP4 says which streams may have those, so ffmpeg lists the packets of few files.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use vs_core::{
+    error::Failure,
+    media::boxes::{boxes, find, u32_at},
+};
+use vsd_core_state::meta::table::Mismatch;
+
+use crate::upload::{
+    excerpt::{ExcerptError, read_excerpt, unfit},
+    ffmpeg_args::Excerpt,
+    host::{MediaHost, find_moov},
+    lines::Lines,
+    track_plan::MediaPlan,
+    trim::frame_list::ListedFrame,
+};
+
+/// All streams of a file with a longer index are listed.
+const INDEX_BYTES_MAX: usize = 32 << 20;
+/// The length of the side data with which ffmpeg skips samples of audio. These containers have no other kind but
+/// configurations.
+const SKIP_SAMPLES_BYTES: &str = "10";
+const UNREADABLE: &str = "cannot parse the list of packets from ffmpeg";
+
+/// The streams whose packets have to be listed.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct Suspects {
+    with_several_configs: Vec<usize>,
+    with_several_edits: Vec<usize>,
+}
+
+impl Suspects {
+    /// Finds the suspects among these streams of a file.
+    pub(crate) async fn find(
+        host: &impl MediaHost,
+        media: &MediaPlan,
+        file_bytes: u64,
+        streams: &[usize],
+    ) -> Result<Self, Failure> {
+        if media.is_container(&["flv", "live_flv"]) {
+            return Ok(Self { with_several_configs: streams.to_vec(), ..Self::default() });
+        }
+        // A table of samples is made only of tracks with one configuration and one edit.
+        if !media.is_container(&["mov"]) || media.samples.is_some() || streams.is_empty() {
+            return Ok(Self::default());
+        }
+
+        let mut moov = bytes::Bytes::new();
+        if let Some(index) = find_moov(host, file_bytes).await?
+            && let Ok(bytes @ ..=INDEX_BYTES_MAX) = usize::try_from(index.end - index.start)
+        {
+            moov = host.read_file(index.start, bytes).await?;
+        }
+        Ok(Self::in_index(&moov, streams))
+    }
+
+    /// A stream whose `trak` cannot be read is a suspect, too.
+    fn in_index(moov: &[u8], streams: &[usize]) -> Self {
+        let trak_of = |stream| boxes(moov).filter(|(kind, _)| kind == b"trak").nth(stream);
+        let with_several = |count: fn(&[u8]) -> Option<usize>| {
+            let is_suspect = |stream: &usize| {
+                trak_of(*stream).and_then(|(_, trak)| count(trak)).is_none_or(|count| count > 1)
+            };
+            streams.iter().copied().filter(is_suspect).collect()
+        };
+
+        Self {
+            with_several_configs: with_several(count_sample_entries),
+            with_several_edits: with_several(count_edits),
+        }
+    }
+
+    pub(crate) fn streams(&self) -> BTreeSet<usize> {
+        self.with_several_configs.iter().chain(&self.with_several_edits).copied().collect()
+    }
+
+    /// Has ffmpeg list their packets. Returns the streams that a copy would get wrong.
+    pub(crate) async fn check(
+        &self,
+        host: &impl MediaHost,
+    ) -> Result<BTreeMap<usize, Mismatch>, ExcerptError> {
+        let mut found = BTreeMap::new();
+
+        let streams = &self.with_several_configs[..];
+        if !streams.is_empty() {
+            let mut changes = ConfigChanges::default();
+            read_lines(host, Excerpt::SideData { streams }, |line| changes.push(line)).await?;
+
+            let changed = changes.changed.iter().filter_map(|output| streams.get(*output));
+            found.extend(changed.map(|stream| (*stream, Mismatch::ConfigChanges)));
+        }
+
+        for &stream in &self.with_several_edits {
+            let mut hidden = HiddenPackets::default();
+            read_lines(host, Excerpt::FrameList { stream }, |line| hidden.push(line)).await?;
+            if hidden.follow_visible_one {
+                found.entry(stream).or_insert(Mismatch::HiddenPackets);
+            }
+        }
+        Ok(found)
+    }
+}
+
+fn count_sample_entries(trak: &[u8]) -> Option<usize> {
+    let path = [b"mdia", b"minf", b"stbl", b"stsd"];
+    let stsd = path.into_iter().try_fold(trak, |parent, kind| find(parent, kind))?;
+    Some(u32_at(stsd, 4)? as usize)
+}
+
+/// Counts the edits that show something. The others only delay the track.
+fn count_edits(trak: &[u8]) -> Option<usize> {
+    let Some(elst) = find(trak, b"edts").and_then(|edts| find(edts, b"elst")) else {
+        return Some(0);
+    };
+
+    // An edit has a duration, a start and a rate. The start of an empty one is -1.
+    let time_bytes = if elst.first()? == &1 { 8 } else { 4 };
+    let is_empty = |edit: &[u8]| edit[time_bytes..2 * time_bytes].iter().all(|byte| *byte == 0xff);
+    Some(elst.get(8..)?.chunks_exact(2 * time_bytes + 4).filter(|edit| !is_empty(edit)).count())
+}
+
+/// Passes each line of an excerpt to `take`, which returns `None` for one that it cannot parse.
+async fn read_lines(
+    host: &impl MediaHost,
+    excerpt: Excerpt<'_>,
+    mut take: impl FnMut(&str) -> Option<()> + Send,
+) -> Result<(), ExcerptError> {
+    let mut lines = Lines::default();
+    read_excerpt(host, excerpt, |bytes| {
+        let parsed = lines.push(bytes).and_then(|lines| lines.iter().try_for_each(|it| take(it)));
+        parsed.ok_or_else(|| unfit(UNREADABLE))
+    })
+    .await
+}
+
+/// Reads ffmpeg's format `framehash`. Streams are numbered as they are in that list.
+#[derive(Debug, Default)]
+struct ConfigChanges {
+    /// The hash of the configuration that each stream begins with.
+    first: BTreeMap<usize, String>,
+    changed: BTreeSet<usize>,
+}
+
+impl ConfigChanges {
+    /// Reads `#extradata STREAM, SIZE, HASH`, or `STREAM, …[, S=COUNT, SIZE, HASH, …]`.
+    fn push(&mut self, line: &str) -> Option<()> {
+        if let Some(fields) = line.strip_prefix("#extradata") {
+            let mut fields = fields.split(',').map(str::trim);
+            self.first.insert(fields.next()?.parse().ok()?, fields.nth(1)?.to_owned());
+            return Some(());
+        }
+        if line.starts_with('#') {
+            return Some(());
+        }
+
+        let mut fields = line.split(',').map(str::trim);
+        let stream = fields.next()?.parse().ok()?;
+        let side_data = Vec::from_iter(fields.skip_while(|it| !it.starts_with("S=")).skip(1));
+
+        // Recorders repeat the same configuration, which does no harm.
+        let Some(first) = self.first.get(&stream) else { return Some(()) };
+        let differs = |[size, hash]: &[&str; 2]| *size != SKIP_SAMPLES_BYTES && *hash != first;
+        if side_data.as_chunks().0.iter().any(differs) {
+            self.changed.insert(stream);
+        }
+        Some(())
+    }
+}
+
+/// Reads the list of the frames of one stream. Hidden packets before the first visible one are trimmed away.
+#[derive(Debug, Default)]
+struct HiddenPackets {
+    has_seen_visible_one: bool,
+    follow_visible_one: bool,
+}
+
+impl HiddenPackets {
+    fn push(&mut self, line: &str) -> Option<()> {
+        if !line.starts_with('#') {
+            let is_hidden = ListedFrame::parse(line)?.is_hidden;
+            self.follow_visible_one |= is_hidden && self.has_seen_visible_one;
+            self.has_seen_visible_one |= !is_hidden;
+        }
+        Some(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::{collection::vec, prelude::*};
+    use vs_core::media::sample_mp4::boxed;
+
+    use super::*;
+
+    /// A `trak` with so many sample entries, and edits that start at these times.
+    fn trak(entries: u32, edit_starts: &[i32]) -> Vec<u8> {
+        let edits = edit_starts.iter().flat_map(|start| [1_000, *start, 0x1_0000]);
+        let elst = Vec::from_iter([0, 0].into_iter().chain(edits).flat_map(i32::to_be_bytes));
+        let stsd = [0, entries].map(u32::to_be_bytes).concat();
+
+        let path = [b"stsd", b"stbl", b"minf", b"mdia"];
+        let mdia = path.into_iter().fold(stsd, |content, kind| boxed(kind, &content));
+        boxed(b"trak", &[boxed(b"edts", &boxed(b"elst", &elst)), mdia].concat())
+    }
+
+    #[test]
+    fn the_index_names_the_suspects_and_a_stream_that_it_misses_is_one() {
+        let moov = [trak(1, &[-1, 1_024]), trak(2, &[0]), trak(1, &[0, -1, 9_000])].concat();
+
+        let suspects = Suspects::in_index(&moov, &[0, 1, 2, 3]);
+
+        assert_eq!(suspects.with_several_configs, [1, 3]);
+        assert_eq!(suspects.with_several_edits, [2, 3]);
+    }
+
+    #[test]
+    fn only_another_configuration_is_a_change() {
+        let list = "#extradata 0,   46, 3bfe0fa0\n#extradata 1,   5, 054601d5\n#tb 0: 1/25\n\
+                    1, -1024, -1024, 1024, 280, 7ca088ae, S=1,   10, 002e0005\n\
+                    1, 0, 0, 1024, 280, 7ca088ae, S=1,   5, 054601d5\n\
+                    0, 0, 0, 512, 4711, 19de54e9\n\
+                    0, 512, 512, 512, 4711, 19de54e9, S=1,   46, 3dfe1000";
+
+        let mut changes = ConfigChanges::default();
+        assert!(list.lines().all(|line| changes.push(line).is_some()));
+        assert_eq!(changes.changed, [0].into());
+    }
+
+    #[test]
+    fn hidden_packets_count_only_after_a_visible_one() {
+        let has_hidden = |flags: &[u8]| {
+            let mut hidden = HiddenPackets::default();
+            for flags in flags {
+                hidden.push(&format!("0, 0, 0, 1, 9, 0x0, F=0x{flags}")).expect("it is a frame");
+            }
+            hidden.follow_visible_one
+        };
+
+        assert!(!has_hidden(&[5, 4, 0, 0]));
+        assert!(has_hidden(&[0, 5, 0]));
+    }
+
+    proptest! {
+        #[test]
+        fn any_track_gives_suspects_among_the_streams(at in 0..80_usize, noise in vec(any::<u8>(), 1..16)) {
+            let mut moov = trak(1, &[0, 0]);
+            moov.iter_mut().skip(at).zip(noise).for_each(|(byte, noise)| *byte = noise);
+
+            prop_assert!(Suspects::in_index(&moov, &[0]).streams().is_subset(&[0].into()));
+        }
+    }
+}
