@@ -46,6 +46,10 @@ fn roll_up() -> Pairs {
     pairs
 }
 
+fn with_parity(byte: u8) -> u8 {
+    if byte.count_ones().is_multiple_of(2) { byte | 0x80 } else { byte }
+}
+
 /// Copies a raw stream, with what `wrap` makes of the captions of each frame before the start of its picture.
 fn with_captions(
     stream: &[u8],
@@ -53,9 +57,6 @@ fn with_captions(
     starts_picture: impl Fn(&[u8]) -> bool,
     wrap: impl Fn(&[u8]) -> Vec<u8>,
 ) -> Vec<u8> {
-    let with_parity =
-        |byte: u8| if byte.count_ones().is_multiple_of(2) { byte | 0x80 } else { byte };
-
     let mut captioned = Vec::new();
     let mut frame = 0;
     for at in 0..stream.len() {
@@ -132,6 +133,57 @@ fn captions_that_pop_on_are_extracted_from_each_codec() {
     poll_slowly("the search", || {
         (library.tools().items(&["search", "lantern"]).len() == 3).then_some(())
     });
+}
+
+/// Writes film as NTSC carries it: every second picture repeats a field, and each field has an entry of captions.
+fn write_pulldown(library: &Library, name: &str, pairs: &Pairs) {
+    const REPEAT_FIRST_FIELD: u8 = 0x02;
+    const TOP_FIELD_FIRST: u8 = 0x80;
+    const PROGRESSIVE_SEQUENCE: u8 = 0x08;
+    let film = "-f lavfi -i testsrc2=s=320x240:r=30000/1001 -frames:v 192";
+    library.ffmpeg(&format!("{film} -c:v mpeg2video -bf 0"), "plain.m2v");
+    let mut plain = library.read("plain.m2v");
+
+    let mut written = Vec::new();
+    let mut picture = 0;
+    let mut fields = 0..0;
+    for at in 0..plain.len() {
+        match plain[at..] {
+            [0, 0, 1, 0xb5, 0x10..0x20, ..] => plain[at + 5] &= !PROGRESSIVE_SEQUENCE,
+            [0, 0, 1, 0xb5, 0x80..0x90, ..] => {
+                let repeats = picture % 2 == 0;
+                plain[at + 7] |= if repeats { REPEAT_FIRST_FIELD } else { 0 };
+                plain[at + 7] |= if fields.end % 2 == 0 { TOP_FIELD_FIRST } else { 0 };
+                fields = fields.end..fields.end + 2 + usize::from(repeats);
+                picture += 1;
+            }
+            [0, 0, 1, 1, ..] => {
+                written.extend(b"\0\0\x01\xb2GA94\x03");
+                written.extend([0x40 | u8::try_from(fields.len()).expect("it is 2 or 3"), 0xff]);
+                for field in fields.clone() {
+                    let (kind, pair) =
+                        if field % 2 == 0 { (0xfc, pairs.get(&(field / 2))) } else { (0xfd, None) };
+                    written.push(kind);
+                    written.extend(pair.copied().unwrap_or_default().map(with_parity));
+                }
+                written.push(0xff);
+            }
+            _ => {}
+        }
+        written.push(plain[at]);
+    }
+
+    library.write("raw.m2v", written);
+    library.ffmpeg("-fflags +genpts -i raw.m2v -c copy", name);
+}
+
+#[test]
+fn captions_of_film_with_soft_pulldown_keep_their_letters_and_times() {
+    let library = Library::start();
+    write_pulldown(&library, "film.ts", &pop_on());
+    library.upload(&["film.ts"]);
+
+    assert_eq!(cues(&library, "film"), ["20-40 THE FERRY IS LATE", "50-70 BRING THE LANTERN"]);
 }
 
 #[test]

@@ -127,8 +127,15 @@ fn pairs_in_user_data(payload: &[u8]) -> Vec<CaptionPair> {
         return Vec::new();
     };
 
+    // A DVD has the captions of a whole GOP in one frame. ffmpeg writes them all, but the count has only five bits.
+    let entries = entries.as_chunks().0;
+    let count = usize::from(flags & 0x1f);
+    let has_overflowed = entries.len() & 0x1f == count;
+
     let mut pairs = Vec::new();
-    for &[kind, first, second] in entries.as_chunks().0.iter().take(usize::from(flags & 0x1f)) {
+    for &[kind, first, second] in
+        entries.iter().take(if has_overflowed { entries.len() } else { count })
+    {
         let pair = CaptionPair([first, second]);
         if kind & 0b111 == VALID_IN_FIRST_FIELD && !pair.is_padding() {
             pairs.push(pair);
@@ -157,6 +164,13 @@ mod tests {
     fn only_the_first_field_is_read() {
         assert_eq!(pairs_in(VideoCodec::H264, &frame(&[6])), [CaptionPair(*b"HI")]);
         assert_eq!(pairs_in(VideoCodec::Hevc, &frame(&[39 << 1, 1])), [CaptionPair(*b"HI")]);
+    }
+
+    #[test]
+    fn entries_beyond_the_five_bits_of_their_count_are_read() {
+        let payload =
+            [CAPTION_DATA, &[0x40 | (36 % 32), 0xff], &b"\xfcHI".repeat(36), &[0xff]].concat();
+        assert_eq!(pairs_in_user_data(&payload).len(), 36);
     }
 
     #[test]

@@ -1,9 +1,12 @@
-//! Makes a subtitle track of the closed captions in a stored video track.
+//! Makes a subtitle track of the closed captions in a stored video.
 //!
 //! We take the caption bytes out of the frames, and ffmpeg decodes them from a Scenarist (SCC) file. ffmpeg
 //! could also find them itself, but only by decoding every picture.
+//!
+//! A copied track has the bytes of the file. A transcoded one may have lost some in a filter, so ffmpeg then moves those of
+//! the original into tiny frames of H.264. That spares us a parser for each way in which MPEG-2 carries captions.
 
-use std::fmt::Write;
+use std::{fmt::Write, sync::atomic::Ordering::Relaxed};
 
 use bytes::Bytes;
 use futures::{SinkExt, StreamExt, channel::mpsc, future::try_join, stream};
@@ -13,22 +16,28 @@ use vs_core::{
     media::{
         captions::{CAPTIONS_CODEC, CAPTIONS_JOB, CAPTIONS_TITLE},
         details::{TrackDetails, TrackFlag},
-        mp4::{Header, Mp4Piece, Splitter},
+        mp4::{Fragment, Header, Mp4Piece, Splitter},
     },
     subtitles::captions_to_webvtt,
 };
 use vsd_core_cluster::cluster::NodeHost;
-use vsd_core_state::meta::table::JobRecord;
+use vsd_core_state::{meta::table::JobRecord, stream_format::VideoCodec};
 
 use super::{
     encoder::{Encoder, invalid},
     new_track::{NewTrack, next_subtitle_number},
+    reprocess::{Originals, StoredOriginal},
 };
 use crate::{
     codec::captions::{CaptionPair, codec_with_captions, keep_first_channel, pairs_in},
     frames::mp4::to_us,
     packaging::presentation::Audience,
-    upload::{host::Program, segment::SEGMENT_BYTES_MAX, writer::ChunkedSegment},
+    upload::{
+        host::{MediaHost, Program},
+        segment::SEGMENT_BYTES_MAX,
+        track_plan::{MediaPlan, Purpose, TrackPlan},
+        writer::ChunkedSegment,
+    },
 };
 
 /// A channel has one pair for each frame of NTSC, which Scenarist counts as 30 a second.
@@ -37,6 +46,8 @@ const PAIRS_PER_S: u64 = 30;
 const PAIRS_MAX: usize = 2_000_000;
 /// CC1 is in the language of the audio. Where that is unknown, this is the most likely one.
 const USUAL_LANGUAGE: &str = "eng";
+/// An upload cuts only longer gaps out of a recording.
+const GAP_US_MIN: u64 = 10_000_000;
 
 /// A pair, and the time in microseconds at which its frame is shown.
 type TimedPair = (u64, CaptionPair);
@@ -49,11 +60,19 @@ pub(super) fn is_captions_job(job: &JobRecord) -> bool {
 pub(super) async fn extract_captions<N: NodeHost>(
     new: &NewTrack<'_, N>,
     ffmpeg: &impl Encoder,
+    originals: &impl Originals,
 ) -> Result<Track, Failure> {
     let presentation = new.presentation()?;
     let video = &presentation.picture().ok_or_else(|| invalid("there is no video track"))?.track;
 
-    let mut pairs = read_pairs(new, video).await?;
+    let mut pairs = if video.transcoded_from.is_some() && new.asset.original().is_some() {
+        new.bytes_total.store(new.asset.bytes, Relaxed);
+        let host = originals.open(&new.asset, new.bytes_done.clone()).await?;
+        let read = read_original(&host, video).await;
+        host.read_failure().map_or(read, Err)?
+    } else {
+        read_track(new, video).await?
+    };
     pairs.sort_by_key(|(time_us, _)| *time_us);
     keep_first_channel(&mut pairs);
     // ffmpeg writes a caption only when it leaves the screen.
@@ -80,31 +99,94 @@ pub(super) async fn extract_captions<N: NodeHost>(
 }
 
 /// Reads the whole track, and returns its pairs in the order of decoding.
-async fn read_pairs<N: NodeHost>(
+async fn read_track<N: NodeHost>(
     new: &NewTrack<'_, N>,
     video: &Track,
 ) -> Result<Vec<TimedPair>, Failure> {
     let unreadable = || invalid(format!("cannot parse the frames of track {}", video.name));
-    let codec = codec_with_captions(&video.codec).ok_or_else(unreadable)?;
-    let header = Header::of_init(&video.init).ok_or_else(unreadable)?;
-    let mut splitter = Splitter::default();
-    splitter.push(&video.init).map_err(invalid)?;
+    let mut reader = PairReader::new(codec_with_captions(&video.codec).ok_or_else(unreadable)?);
+    reader.push(&video.init)?;
 
-    let mut pairs = Vec::new();
     let mut chunks = new.read_source(video);
     while let Some(chunk) = chunks.next().await {
-        for piece in splitter.push(&chunk?).map_err(invalid)? {
-            let Mp4Piece::Fragment(fragment) = piece else { continue };
-            for frame in fragment.samples(&header).unwrap_or_default() {
-                let time_us = to_us(frame.time.max(0).cast_unsigned(), header.timescale);
-                pairs.extend(pairs_in(codec, &frame.data).into_iter().map(|pair| (time_us, pair)));
+        reader.push(&chunk?)?;
+    }
+    Ok(reader.pairs)
+}
+
+/// Returns the pairs of the stream from which this track was transcoded, on the clock of the track.
+async fn read_original(host: &impl MediaHost, video: &Track) -> Result<Vec<TimedPair>, Failure> {
+    let mut media = host.probe().await?;
+    let plan = media.tracks.iter().find(|plan| plan.track.name == video.name);
+    let plan = plan.ok_or_else(|| invalid(format!("the original has no track {}", video.name)))?;
+    let carrier = TrackPlan { purpose: Purpose::Captions, ..plan.clone().transcoded() };
+
+    let mut reader = read_carrier(host, &media, &carrier).await?;
+    if media.keeps_gaps && reader.end_us > video.duration_us + GAP_US_MIN {
+        media.keeps_gaps = false;
+        reader = read_carrier(host, &media, &carrier).await?;
+    }
+    Ok(reader.pairs)
+}
+
+async fn read_carrier(
+    host: &impl MediaHost,
+    media: &MediaPlan,
+    carrier: &TrackPlan,
+) -> Result<PairReader, Failure> {
+    let mut process = host.start_process(media, std::slice::from_ref(carrier)).await?;
+
+    let reading = async {
+        let mut reader = PairReader::new(VideoCodec::H264);
+        while let Some((_, bytes)) = process.read().await? {
+            reader.push(&bytes)?;
+        }
+        process.wait().await?;
+        Ok(reader)
+    };
+    let read = reading.await;
+    process.kill().await;
+    read
+}
+
+/// Takes the pairs out of a fragmented MP4.
+struct PairReader {
+    codec: VideoCodec,
+    splitter: Splitter,
+    header: Option<Header>,
+    pairs: Vec<TimedPair>,
+    end_us: u64,
+}
+
+impl PairReader {
+    fn new(codec: VideoCodec) -> Self {
+        Self { codec, splitter: Splitter::default(), header: None, pairs: Vec::new(), end_us: 0 }
+    }
+
+    fn push(&mut self, bytes: &[u8]) -> Result<(), Failure> {
+        for piece in self.splitter.push(bytes).map_err(invalid)? {
+            match piece {
+                Mp4Piece::Init(init) => self.header = Header::of_init(&init),
+                Mp4Piece::Fragment(fragment) => self.read_fragment(&fragment),
             }
         }
-        if pairs.len() > PAIRS_MAX {
+
+        if self.pairs.len() > PAIRS_MAX {
             return Err(invalid("the captions exceed the maximum of 18 hours of text"));
         }
+        Ok(())
     }
-    Ok(pairs)
+
+    fn read_fragment(&mut self, fragment: &Fragment) {
+        let Some(header) = &self.header else { return };
+        self.end_us = fragment.end_us;
+
+        for frame in fragment.samples(header).unwrap_or_default() {
+            let time_us = to_us(frame.time.max(0).cast_unsigned(), header.timescale);
+            let pairs = pairs_in(self.codec, &frame.data);
+            self.pairs.extend(pairs.into_iter().map(|pair| (time_us, pair)));
+        }
+    }
 }
 
 /// The times in milliseconds at which a mode is chosen, and whether it is to roll up.

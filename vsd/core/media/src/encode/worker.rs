@@ -83,7 +83,7 @@ pub async fn keep_encoding(
         let done = if let Some(transcript) = transcript_of(&job) {
             new.commit(Box::pin(transcribe(&new, &transcript, encoder, transcriber))).await
         } else if is_captions_job(&job) {
-            new.commit(Box::pin(extract_captions(&new, encoder))).await
+            new.commit(Box::pin(extract_captions(&new, encoder, originals))).await
         } else if job.kind == JobKind::Encode {
             new.commit(Box::pin(finish::write_track(&new, &job))).await
         } else {
