@@ -5,6 +5,7 @@ pub(crate) mod backup_schedule;
 pub mod disk_copies;
 mod event_sentence;
 pub(crate) mod events;
+mod mismatched_videos;
 pub mod problems;
 mod publish;
 pub(crate) mod redundancy_issues;

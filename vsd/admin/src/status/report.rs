@@ -3,7 +3,7 @@
 use std::{cmp::Reverse, collections::BTreeMap, time::Duration};
 
 use futures::future::try_join;
-use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX, state::NodeState};
+use vs_core::{error::Failure, id::AssetId, limit::PAGE_ITEMS_MAX, state::NodeState};
 use vs_wire::v1::{self, ShrinkState, VideoStatus};
 use vsd_base::{boxed, rpc::to_wall_ms, system::wall_ms};
 use vsd_cluster::tier;
@@ -24,6 +24,7 @@ use vsd_library::{
 use super::{
     backup_problems, backup_schedule,
     disk_copies::{self, DiskSurvival},
+    mismatched_videos::MismatchedVideos,
     problems::{self, Problem},
     redundancy_issues::{DAMAGED_TITLES_MAX, RedundancyIssues},
     room, survival,
@@ -192,6 +193,7 @@ impl AdminService {
             is_lone_node: view.nodes(None, 2)?.len() == 1,
             ..RedundancyIssues::default()
         };
+        let mut mismatched = MismatchedVideos::default();
         let mut counts = BTreeMap::new();
 
         // The asset of a stream is processing until that ends.
@@ -237,18 +239,14 @@ impl AdminService {
                 }
             } else if asset.is_damaged {
                 if issues.damaged < DAMAGED_TITLES_MAX {
-                    let videos = view.videos_of(id, PAGE_ITEMS_MAX)?;
-                    issues.damaged_titles.extend(
-                        videos
-                            .into_iter()
-                            .filter(|video| {
-                                video.trashed.is_none() && visibility.may_be_told_of(video)
-                            })
-                            .map(|video| video.naming().title),
-                    );
+                    issues.damaged_titles.extend(listed_titles(view, &visibility, id)?);
                 }
                 issues.damaged += usage.listed as usize;
             } else if is_ready {
+                if asset.has_mismatch {
+                    mismatched
+                        .add(usage.listed as usize, || listed_titles(view, &visibility, id))?;
+                }
                 let desired = policy.desired_of_summary(view, id, asset.facts, usage.views)?;
                 if let Some(deferral) = policy.deferral(&desired, asset.facts.scheme) {
                     *issues.deferred.entry(deferral).or_default() += 1;
@@ -264,8 +262,19 @@ impl AdminService {
             space.trash_until_ms =
                 to_wall_ms(view, at.plus_ms(view.setting(SettingName::TrashKeep)?))?;
         }
-        Ok(issues.problems())
+        Ok(issues.problems().into_iter().chain(mismatched.problem()).collect())
     }
+}
+
+/// The titles of those videos of an asset that are not in the trash, and that the caller may be told of.
+fn listed_titles(
+    view: &View<'_>,
+    visibility: &Visibility,
+    asset: AssetId,
+) -> Result<Vec<String>, Failure> {
+    let mut videos = view.videos_of(asset, PAGE_ITEMS_MAX)?;
+    videos.retain(|video| video.trashed.is_none() && visibility.may_be_told_of(video));
+    Ok(videos.iter().map(|video| video.naming().title).collect())
 }
 
 /// A status that has only the versions of this node and of the cluster.

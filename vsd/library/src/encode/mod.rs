@@ -21,6 +21,7 @@ use vsd_core_media::{
     encode::{
         planner::{Planned, keep_planning},
         renditions::scheduler::keep_making_pieces,
+        stored_check::keep_checking,
         worker::{Lane, keep_encoding},
     },
     upload::index::keep_indexing,
@@ -50,6 +51,8 @@ impl EncodeTasks {
                 let host = tools.host.clone();
                 running.spawn(async move { keep_planning(&*host, Planned::Transcripts).await });
             }
+            let scrub_rate = config.storage.paced_scrub_rate().0;
+            running.spawn(check_tracks(tools.clone(), encoder_host.clone(), scrub_rate));
             running.spawn(make_pieces(tools.host.clone(), encoder_host));
             running.spawn(work(tools, Whisper::new(config)));
         }
@@ -72,6 +75,10 @@ impl EncodeTasks {
 async fn index_fragments(host: Arc<DaemonHost>) {
     let warn = |asset, failure: &Failure| tracing::warn!(%asset, %failure, "cannot index the fragments; will retry");
     Box::pin(keep_indexing(&*host, warn)).await;
+}
+
+async fn check_tracks(tools: WorkerTools, encoder_host: Arc<NodeEncoderHost>, bytes_per_s: u64) {
+    Box::pin(keep_checking(&*tools.host, &*encoder_host, &tools, bytes_per_s)).await;
 }
 
 async fn make_pieces(host: Arc<DaemonHost>, encoder_host: Arc<NodeEncoderHost>) {

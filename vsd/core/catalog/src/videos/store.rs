@@ -100,6 +100,8 @@ pub struct AssetSummary {
     pub is_damaged: bool,
     pub is_pack: bool,
     pub is_misplaced: bool,
+    /// Whether a copied track does not play as its file does.
+    pub has_mismatch: bool,
     /// The losses of nodes that it survives if every member is in its place. `None` in a tier.
     pub spare_members: Option<u8>,
     pub(super) stored_tracks: u16,
@@ -480,6 +482,7 @@ impl Catalog {
                     is_damaged: asset.damaged,
                     is_pack: asset.options.is_pack,
                     is_misplaced: asset.has_misplaced_replicas(),
+                    has_mismatch: asset.has_mismatch(),
                     spare_members: if asset.tier().is_none() { spare } else { None },
                     stored_tracks: asset.stored_tracks().count().try_into().unwrap_or(u16::MAX),
                     tiering: Tiering::of(asset).map(Box::new),

@@ -15,6 +15,14 @@ pub fn node_short_of_space(cluster: &ClusterView, layout: &Layout) -> Option<Nod
     storing.find(|node| node.used_percent() >= DISK_PERCENT_MAX).map(|node| node.id)
 }
 
+/// Whether workers would still go on after each node had stored so many more bytes.
+pub(super) fn has_room_for(cluster: &ClusterView, layout: &Layout, bytes: u64) -> bool {
+    let mut storing = cluster.nodes.iter().filter(|node| layout.contains(node.id));
+    storing.all(|node| {
+        node.disk_used_bytes.saturating_add(bytes) < node.disk_total_bytes / 100 * DISK_PERCENT_MAX
+    })
+}
+
 /// Whether there is such a node, or no layout yet.
 pub fn is_short_of_space(node: &impl NodeHost) -> Result<bool, TableError> {
     let layout = node.layouts().current(&node.local_state().view())?;

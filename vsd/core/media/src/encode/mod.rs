@@ -1,5 +1,5 @@
 //! Adds tracks to a video that is playable already: renditions by workers, and subtitles or a
-//! poster by any node. Workers also make the tracks of a stored video anew.
+//! poster by any node. Workers also check the tracks of a stored video, and make them anew.
 //!
 //! Each added track is written as a pending version under a lease, and committed alone
 //! (`meta/apply/tracks.rs` has the rules).
@@ -13,5 +13,6 @@ pub mod planner;
 pub mod renditions;
 pub mod reprocess;
 mod revision;
+pub mod stored_check;
 pub mod transcript;
 pub mod worker;

@@ -1,5 +1,5 @@
 //! Opens a job for each video with a missing rendition: one that its upload asked for, or one that
-//! browsers need. Also opens one for each video that an earlier release has probed, and for each that
+//! browsers need. Also opens one for each video that an earlier release has probed or has copied wrongly, and for each that
 //! has closed captions or is to get a transcript.
 //!
 //! Every worker does this; the log takes one such job for an asset. Few are open at a time, so the
@@ -24,7 +24,10 @@ use vsd_core_state::meta::{
     table::{AssetRecord, AssetState, JobKind, JobState, SettingName},
 };
 
-use super::{captions::is_captions_job, ladder::missing_renditions, transcript::transcript_of};
+use super::{
+    blockers::has_room_for, captions::is_captions_job, ladder::missing_renditions,
+    transcript::transcript_of,
+};
 use crate::packaging::presentation::Presentation;
 
 /// Assets that are looked at between two pauses.
@@ -153,8 +156,7 @@ async fn plan_probe(
             let state = node.local_state();
             let view = state.view();
             let asset = view.asset(id)?.filter(|asset| asset.state != AssetState::Dead);
-            let Some(asset) = asset.filter(|asset| !asset.is_finished() || asset.needs_probe())
-            else {
+            let Some(asset) = asset.filter(may_need_probe) else {
                 opened.remove(&id);
                 return Ok(true);
             };
@@ -162,6 +164,9 @@ async fn plan_probe(
                 return Ok(false);
             }
             if !is_in_use(&view, &asset)? || asset.damaged {
+                return Ok(false);
+            }
+            if !asset.needs_probe() && !can_correct(node, &view, &asset)? {
                 return Ok(false);
             }
 
@@ -184,6 +189,29 @@ async fn plan_probe(
         opened.insert(id, ProbeRetry { at: node.now() + delay, delay });
     }
     Ok(false)
+}
+
+/// Whether an asset needs a probe job, or may once it is finished or checked.
+fn may_need_probe(asset: &AssetRecord) -> bool {
+    let may_need_correction =
+        asset.original().is_some() && (asset.needs_check() || asset.has_mismatch());
+    !asset.is_finished() || asset.needs_probe() || may_need_correction
+}
+
+/// Whether an asset has failed its check, and its tracks can be made again without being asked.
+fn can_correct(
+    node: &impl NodeHost,
+    view: &View<'_>,
+    asset: &AssetRecord,
+) -> Result<bool, Unavailable> {
+    if !asset.has_mismatch() || asset.tier().is_some() {
+        return Ok(false);
+    }
+
+    // An original that was derived from the old tracks is stored beside the new ones.
+    let layout = node.layouts().current(view)?;
+    let bytes = asset.bytes.saturating_mul(2);
+    Ok(layout.is_some_and(|layout| has_room_for(&node.cluster_view(), &layout, bytes)))
 }
 
 /// Returns whether nothing is left to plan for the asset.

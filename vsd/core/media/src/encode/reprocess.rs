@@ -6,9 +6,12 @@
 //! Invariant (DUR-3): a track that the original is rebuilt from is given up only if the new track
 //! has the same bytes, or after the original was derived or stored again with the right SHA-256.
 
-use std::sync::{
-    Arc,
-    atomic::{AtomicU64, Ordering::Relaxed},
+use std::{
+    collections::BTreeMap,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering::Relaxed},
+    },
 };
 
 use futures::FutureExt;
@@ -27,7 +30,7 @@ use vsd_core_cluster::{
 use vsd_core_state::meta::{
     Command, TableError, View,
     command::TrackReplacement,
-    table::{AssetRecord, JobKind},
+    table::{AssetRecord, JobKind, Mismatch},
 };
 
 use super::{
@@ -72,6 +75,8 @@ pub(super) struct Attempts {
     pub(super) failed: u32,
     /// The clock of the recording jumps. A pass may find that out only after it has stored a part.
     cuts_gaps: bool,
+    /// The streams that have failed their check, which may show just as late.
+    mismatches: BTreeMap<usize, Mismatch>,
 }
 
 /// Does a reprocess or probe job, and commits its result.
@@ -88,7 +93,11 @@ pub(super) async fn reprocess<N: NodeHost>(
     let host = originals.open(&new.asset, new.bytes_done.clone()).await?;
     let writer = TrackWriter::new(&host, new.writer.target.clone(), ReplicaCheck::Sha256);
 
-    let scope = if kind == JobKind::Probe { Scope::Faulty } else { Scope::All };
+    let scope = match kind {
+        JobKind::Probe if new.asset.needs_probe() => Scope::Faulty,
+        JobKind::Probe => Scope::Mismatched,
+        _ => Scope::All,
+    };
     let revision = Revision { asset: &new.asset, scope };
     let made = new.while_leased(make_tracks(&writer, &revision, original, attempts).boxed()).await;
     if let Some(failure) = host.read_failure() {
@@ -113,9 +122,13 @@ async fn make_tracks<W: MediaHost>(
 
     plan.keeps_gaps &= !attempts.cuts_gaps;
     let wanted = revision.tracks_to_make(&plan, attempts.failed > 0);
+    attempts.mismatches.extend(revision.mismatches(&plan));
     let mut conversion = Conversion::of_some(wanted, plan);
+    conversion.correct(writer.host, &attempts.mismatches);
+
     let ended = conversion.run(writer, original.bytes, Until::End).await;
     attempts.cuts_gaps = !conversion.media.keeps_gaps;
+    attempts.mismatches.extend(&conversion.mismatches);
 
     ended.map_err(|stopped| match stopped {
         Interruption::Failed(failure) => failure,
@@ -128,10 +141,16 @@ async fn make_tracks<W: MediaHost>(
     if conversion.was_stopped && !conversion.lost.is_empty() {
         return Err(Failure::new(ErrorCode::Busy, conversion.why_lost().reason));
     }
-    if revision.scope == Scope::All
+    if revision.scope != Scope::Faulty
         && let Some(why) = revision.why_worse(&conversion)
     {
         return Err(Failure::new(ErrorCode::MediaRejected, why));
+    }
+    if revision.scope == Scope::Mismatched
+        && !conversion.made.iter().all(|made| revision.accepts(&made.track))
+    {
+        attempts.cuts_gaps = true;
+        return Err(Failure::new(ErrorCode::Busy, "a new track has kept a jump of the clock"));
     }
     conversion.made.retain(|made| revision.accepts(&made.track));
 

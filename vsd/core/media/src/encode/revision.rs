@@ -3,11 +3,15 @@
 //! A stream gives its track the same name in every release, so old and new tracks are matched by
 //! name. Subtitles and posters that a user has added are never replaced: nothing else has them.
 
+use std::collections::BTreeMap;
+
 use vs_core::{
     manifest::{Track, TrackKind},
     media::{captions::is_extracted, index::FragmentStart, rendition::Rendition},
 };
-use vsd_core_state::meta::table::{AssetRecord, SourceInfo, SourceStream};
+use vsd_core_state::meta::table::{
+    AssetRecord, Mismatch, SourceInfo, SourceStream, assets::DETAILS_REVISION,
+};
 
 use super::ladder::missing_renditions;
 use crate::{
@@ -36,6 +40,8 @@ pub(super) enum Scope {
     All,
     /// The tracks that an earlier release is known to have made wrongly, or not at all.
     Faulty,
+    /// The copied tracks that have failed the background check. Everything else stays as it is.
+    Mismatched,
 }
 
 /// One revision of an asset's tracks.
@@ -52,6 +58,9 @@ impl Revision<'_> {
         for planned in &plan.tracks {
             let old = self.asset.track(&planned.track.name);
             let is_wanted = match (old, self.scope) {
+                (old, Scope::Mismatched) => {
+                    old.is_some_and(|old| self.asset.mismatch_of(old).is_some())
+                }
                 // Only its bytes can tell whether such a track is the file's own.
                 (Some(old), _) if old.may_be_added() => {
                     planned.codec == "webvtt" && old.details != planned.track.details
@@ -72,6 +81,14 @@ impl Revision<'_> {
         wanted
     }
 
+    /// The streams whose stored tracks have failed the background check.
+    pub(super) fn mismatches(&self, plan: &MediaPlan) -> BTreeMap<usize, Mismatch> {
+        let mismatch_of = |planned: &TrackPlan| {
+            Some((planned.stream, self.asset.mismatch_of(self.asset.track(&planned.track.name)?)?))
+        };
+        plan.tracks.iter().filter_map(mismatch_of).collect()
+    }
+
     /// Whether this is audio of which the upload could make no track. Any other missing track was
     /// removed by a user.
     fn has_failed_before(&self, planned: &TrackPlan) -> bool {
@@ -81,12 +98,12 @@ impl Revision<'_> {
         planned.track.kind == TrackKind::Audio && stream.is_some_and(SourceStream::is_left_out)
     }
 
-    /// Why the result of making all tracks is worse than what the video has, if it is.
+    /// Why the tracks that were made are worse than what the video has, if it is.
     pub(super) fn why_worse(&self, conversion: &Conversion) -> Option<String> {
         let replaceable = |name: &str| self.asset.track(name).filter(|old| !old.may_be_added());
         let has_lost_one =
             conversion.lost.iter().any(|(plan, _)| replaceable(&plan.track.name).is_some());
-        if has_lost_one || !conversion.has_main_track() {
+        if has_lost_one || (self.scope == Scope::All && !conversion.has_main_track()) {
             return Some(conversion.why_lost().reason);
         }
 
@@ -95,8 +112,11 @@ impl Revision<'_> {
                 .is_some_and(|old| new.duration_us + LENGTH_TOLERANCE_US < old.duration_us)
         };
         // Earlier releases have copied the frames behind the end of a cut.
-        let uncut =
-            conversion.made.iter().filter(|it| !conversion.cut_streams.contains(&it.stream));
+        let is_cut = |stream| {
+            conversion.cut_streams.contains(stream)
+                || conversion.mismatches.get(stream) == Some(&Mismatch::HiddenPackets)
+        };
+        let uncut = conversion.made.iter().filter(|it| !is_cut(&it.stream));
         let shorter = uncut.map(|made| &made.track).find(is_shorter)?;
         Some(format!("the new track {} is shorter than the old one", shorter.name))
     }
@@ -111,7 +131,9 @@ impl Revision<'_> {
             (Some(old), Scope::Faulty) => {
                 old.duration_us.abs_diff(made.duration_us) < LENGTH_TOLERANCE_US
             }
-            (None, Scope::Faulty) => made.duration_us < longest_us.unwrap_or(0) + GAP_US_MIN,
+            (None, Scope::Faulty) | (_, Scope::Mismatched) => {
+                made.duration_us < longest_us.unwrap_or(0) + GAP_US_MIN
+            }
         }
     }
 
@@ -126,8 +148,14 @@ impl Revision<'_> {
                     let Track { kind, language, details, .. } = made.track.clone();
                     tracks.push(Track { kind, language, details, ..old.clone() });
                 }
+                (Some(made), Some(old)) if self.scope == Scope::Mismatched => {
+                    let Track { language, details, .. } = old.clone();
+                    tracks.push(Track { language, details, ..made.track.clone() });
+                }
                 (Some(made), _) => tracks.push(made.track.clone()),
-                (None, Some(old)) if old.may_be_added() => tracks.push(old.clone()),
+                (None, Some(old)) if old.may_be_added() || self.scope == Scope::Mismatched => {
+                    tracks.push(old.clone());
+                }
                 (None, Some(old)) => {
                     tracks.push(Track { details: planned.track.details.clone(), ..old.clone() })
                 }
@@ -186,13 +214,14 @@ impl Revision<'_> {
     /// The description of the file. Streams that were not read again keep their notes.
     pub(super) fn source(&self, conversion: &Conversion) -> SourceInfo {
         let mut source = conversion.describe_source();
-        if self.scope != Scope::Faulty {
-            return source;
-        }
-        let Some(old) = self.asset.source.as_ref() else {
-            return source;
+        let old = match (&self.asset.source, self.scope) {
+            (None, _) | (_, Scope::All) => return source,
+            (Some(old), Scope::Mismatched) => return with_new_notes(old, source, conversion),
+            (Some(old), Scope::Faulty) => old,
         };
 
+        // The tracks that stay were not checked.
+        source.probe_revision = Some(DETAILS_REVISION);
         source.missing_us = old.missing_us;
         source.has_new_captions = old.has_new_captions;
         for (at, (stream, old)) in source.streams.iter_mut().zip(&old.streams).enumerate() {
@@ -241,6 +270,19 @@ impl Revision<'_> {
         }
         missing
     }
+}
+
+/// The old description of a file, with what the new one says of the streams that were made again.
+fn with_new_notes(old: &SourceInfo, new: SourceInfo, conversion: &Conversion) -> SourceInfo {
+    let mut source = old.clone();
+    source.has_new_captions |= new.has_new_captions;
+
+    for (at, (stream, new)) in source.streams.iter_mut().zip(new.streams).enumerate() {
+        if made_streams(conversion).any(|made| made == at) {
+            stream.note = new.note;
+        }
+    }
+    source
 }
 
 /// Whether a track keeps its objects. New ones would have other names, which earlier snapshots do

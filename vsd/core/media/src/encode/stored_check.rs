@@ -1,0 +1,206 @@
+//! Runs the [check of copied tracks](crate::upload::check) once on each video that an earlier release has stored.
+//!
+//! The worker with the lowest id goes through the library at the pace of the scrub, and records what it finds. The
+//! [planner](super::planner) then opens a job for each video that has failed. The check is no job itself, because a job holds
+//! a lease on its video, and keeps the other jobs of its worker waiting.
+
+use std::{
+    collections::BTreeMap,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering::Relaxed},
+    },
+    time::Duration,
+};
+
+use futures::FutureExt;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    id::AssetId,
+    manifest::Track,
+    media::{
+        mp4::{Header, Mp4Piece, Splitter},
+        rendition::Rendition,
+    },
+};
+use vsd_core_cluster::cluster::{BackgroundWork, MetaState, NodeHost, Unavailable};
+use vsd_core_state::meta::{
+    Command, LibraryCommand,
+    table::{AssetRecord, AssetState, Mismatch, TrackMismatch},
+};
+
+use super::{
+    encoder::invalid,
+    renditions::encoder_host::EncoderHost,
+    reprocess::{Originals, StoredOriginal},
+};
+use crate::upload::{
+    check::{source::Suspects, track::TrackCheck},
+    excerpt::ExcerptError,
+    host::MediaHost,
+    stored_part::StoredPart,
+};
+
+/// Assets that are looked at between two pauses.
+const SCAN_ASSETS: u32 = 100;
+const SCAN_PAUSE: Duration = Duration::from_millis(50);
+/// How often a worker that does not check looks whether it is its turn.
+const TURN_INTERVAL: Duration = Duration::from_secs(2);
+
+/// Checks stored videos, and reads at most `bytes_per_s` on average. Never returns.
+pub async fn keep_checking(
+    node: &impl NodeHost,
+    encoder_host: &impl EncoderHost,
+    originals: &impl Originals,
+    bytes_per_s: u64,
+) {
+    let checker = Checker { node, originals, bytes_per_s };
+    let mut after = None;
+    loop {
+        if encoder_host.workers().into_iter().min() != Some(node.node_id()) || !may_record(node) {
+            node.idle(TURN_INTERVAL).await;
+            continue;
+        }
+
+        let page = node.local_state().view().asset_ids(after, SCAN_ASSETS);
+        let page = page.unwrap_or_else(|error| {
+            BackgroundWork::CheckTracks.report(node, error);
+            Vec::new()
+        });
+        for asset in &page {
+            if let Err(failure) = checker.check_if_due(*asset).await {
+                BackgroundWork::CheckTracks.report(node, failure);
+            }
+        }
+
+        // The next scan takes up the videos that could not be read, or that were in a tier.
+        after = page.last().copied();
+        node.sleep(if page.is_empty() { node.timing().probe_retry } else { SCAN_PAUSE }).await;
+    }
+}
+
+/// Whether the cluster has the command version that the result needs.
+fn may_record(node: &impl NodeHost) -> bool {
+    let needed = result(AssetId::default(), BTreeMap::new()).version();
+    node.local_state().view().upgrade().is_ok_and(|upgrade| upgrade.version >= needed)
+}
+
+fn result(asset: AssetId, found: BTreeMap<Hash, Mismatch>) -> Command {
+    let mismatches = found.into_iter().map(|(track, mismatch)| TrackMismatch { track, mismatch });
+    LibraryCommand::TracksChecked { asset, mismatches: mismatches.collect() }.into()
+}
+
+/// Whether an asset is checked now. One that waits for its probe may still get other tracks.
+fn is_due(asset: &AssetRecord) -> bool {
+    let is_on_nodes = asset.tier().is_none() && !asset.damaged;
+    asset.state == AssetState::Live && asset.needs_check() && !asset.needs_probe() && is_on_nodes
+}
+
+fn is_copied(track: &Track) -> bool {
+    let is_rendition = Rendition::from_name(&track.name).is_some();
+    track.kind.is_audio_or_video() && track.transcoded_from.is_none() && !is_rendition
+}
+
+struct Checker<'a, N, O> {
+    node: &'a N,
+    originals: &'a O,
+    bytes_per_s: u64,
+}
+
+impl<N: NodeHost, O: Originals> Checker<'_, N, O> {
+    async fn check_if_due(&self, id: AssetId) -> Result<(), Failure> {
+        let asset = self.node.local_state().view().asset(id).map_err(Unavailable::from)?;
+        let Some(asset) = asset.filter(is_due) else { return Ok(()) };
+
+        let mut found = self.check_original(&asset).boxed().await?;
+        for track in asset.tracks.iter().filter(|track| is_copied(track)) {
+            if !found.contains_key(&track.sha256)
+                && let Some(mismatch) = self.check_track(&asset, track).boxed().await?
+            {
+                found.insert(track.sha256, mismatch);
+            }
+        }
+
+        self.node.propose(result(id, found)).await?.into_result()?;
+        Ok(())
+    }
+
+    /// Returns the tracks that have lost something of the original, by their hashes.
+    async fn check_original(
+        &self,
+        asset: &AssetRecord,
+    ) -> Result<BTreeMap<Hash, Mismatch>, Failure> {
+        if asset.original().is_none() || !asset.tracks.iter().any(is_copied) {
+            return Ok(BTreeMap::new());
+        }
+
+        let bytes_read = Arc::new(AtomicU64::new(0));
+        let host = self.originals.open(asset, bytes_read.clone()).await?;
+        let found = check_streams(&host, asset).await;
+
+        // ffmpeg would count as stalled if its reads waited, so the pause follows them.
+        self.pause_for(bytes_read.load(Relaxed)).await;
+        host.read_failure().map_or(found, Err)
+    }
+
+    async fn check_track(
+        &self,
+        asset: &AssetRecord,
+        track: &Track,
+    ) -> Result<Option<Mismatch>, Failure> {
+        let purged = || Failure::new(ErrorCode::NotFound, "the video was purged");
+        let head = asset.clone().into_head().ok_or_else(purged)?;
+        let header =
+            Header::of_init(&track.init).ok_or_else(|| invalid("a track has no header"))?;
+        let Some(mut check) = TrackCheck::new(track, &track.init, &header) else { return Ok(None) };
+
+        let mut splitter = Splitter::default();
+        splitter.push(&track.init).map_err(invalid)?;
+        for no in 0..track.parts.len() {
+            let stored = StoredPart::load(self.node, &head, track, no).await?;
+            for chunk in stored.part.segments.iter().flat_map(|segment| &segment.chunks) {
+                let bytes = stored.read(chunk).await?;
+                for piece in splitter.push(&bytes).map_err(invalid)? {
+                    let Mp4Piece::Fragment(fragment) = piece else { continue };
+                    check.push(&fragment.samples(&header).unwrap_or_default());
+                }
+
+                self.pause_for(bytes.len() as u64).await;
+                if check.mismatch.is_some() {
+                    return Ok(check.mismatch);
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    /// Waits for as long as reading so many bytes may take.
+    async fn pause_for(&self, bytes: u64) {
+        let us = bytes.saturating_mul(1_000_000) / self.bytes_per_s.max(1);
+        self.node.sleep(Duration::from_micros(us)).await;
+    }
+}
+
+/// Checks those streams of the host's file that are copied in this asset.
+async fn check_streams(
+    host: &impl MediaHost,
+    asset: &AssetRecord,
+) -> Result<BTreeMap<Hash, Mismatch>, Failure> {
+    let media = host.probe().await?;
+    let mut copies = BTreeMap::new();
+    for plan in &media.tracks {
+        if let Some(track) = asset.track(&plan.track.name).filter(|track| is_copied(track)) {
+            copies.insert(plan.stream, track.sha256);
+        }
+    }
+
+    let streams = Vec::from_iter(copies.keys().copied());
+    let suspects = Suspects::find(host, &media, asset.bytes, &streams).await?;
+    let found = suspects.check(host).await.map_err(|error| match error {
+        ExcerptError::Unfit(why) => invalid(why),
+        ExcerptError::Process(error) => error.into(),
+        ExcerptError::Interrupted(failure) => failure,
+    })?;
+    Ok(found.into_iter().map(|(stream, mismatch)| (copies[&stream], mismatch)).collect())
+}
