@@ -170,6 +170,8 @@ long: test-build
 	  --skip disks::notifier_servers:: \
 	  --skip events::brokers:: --skip search:: --skip s3:: --skip operations::nginx:: --skip operations::prometheus:: \
 	  --skip live::encoders:: --skip library::import:: --skip apps::clients:: --skip operations::soak::
+	@PATH=$$(.dev/servers.sh install ffmpeg)/bin:$$PATH && export PATH && \
+	  $(CARGO) $(BLACK_BOX) --include-ignored tracks::checks:: tracks::captions::
 	@$(CARGO) sim
 
 soak: test-build

@@ -2,7 +2,9 @@
 //! videos anew. `tests/browser/audio.test.js` and `tracks.test.js` play them in Chromium.
 
 mod captions;
+mod checks;
 mod details;
+mod edited;
 mod folders;
 mod library;
 mod reprocess;
