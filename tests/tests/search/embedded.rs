@@ -51,6 +51,21 @@ fn uploads_are_found_with_vsctl_and_over_http() {
 }
 
 #[test]
+fn a_date_or_a_year_combines_with_a_spoken_word() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    write_with_cues(tools, "VID_20220810_101500", &["Hello", "Look, puffins"]);
+    write_with_cues(tools, "VID_20230810_101500", &["Puffins again"]);
+    upload(tools, &[]);
+    await_titles(tools, "again", &["VID_20230810_101500"]);
+
+    for words in ["puffins aug 2022", "puffins 2022"] {
+        await_titles(tools, words, &["VID_20220810_101500"]);
+        assert_eq!(tools.items(&["search", words])[0]["start_ms"], 3_000, "{words}");
+    }
+}
+
+#[test]
 fn hidden_videos_leave_no_trace() {
     cases::hidden_videos_leave_no_trace(&[]);
 }

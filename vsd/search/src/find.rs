@@ -21,6 +21,7 @@ use vsd_core_catalog::{
     search::{
         moments::MomentFinder,
         query::{Clause, Field, Query, Step},
+        typed_date::TypedDate,
     },
     videos::{
         Entry, SeriesMatches, SeriesSummary, ShelfPage,
@@ -70,6 +71,8 @@ struct Search<'a> {
     videos: Vec<VideoId>,
     /// The matches in `videos` that were found by a chapter or a cue.
     found_at_moment: HashSet<VideoId>,
+    /// The query without its date, and the matches that were found by it. Their moments have only those words.
+    found_by_rest: Option<(Query, HashSet<VideoId>)>,
     seen: HashSet<VideoId>,
     /// The number of all matches by name, which is known without listing them.
     named: usize,
@@ -113,6 +116,7 @@ impl SearchService {
             series: Vec::new(),
             videos: Vec::new(),
             found_at_moment: HashSet::new(),
+            found_by_rest: None,
             seen: HashSet::new(),
             named: 0,
         };
@@ -168,6 +172,12 @@ impl Search<'_> {
                     let ids = self.in_catalog(|listings| listings.recorded_in(&date)).await?;
                     self.add(&ids).await?;
                 }
+                Step::SpokenIn(date, rest) => {
+                    let first_new = self.videos.len();
+                    self.add_indexed(&rest.anywhere(), Some(&date)).await?;
+                    self.found_by_rest =
+                        Some((rest, self.videos[first_new..].iter().copied().collect()));
+                }
                 Step::Playlists => {
                     for playlist in
                         self.service.library.playlists_named(self.caller, self.text).await?
@@ -175,12 +185,12 @@ impl Search<'_> {
                         self.add(&playlist.videos).await?;
                     }
                 }
-                Step::Index(clause) => self.add_indexed(&clause).await?,
+                Step::Index(clause) => self.add_indexed(&clause, None).await?,
                 Step::Phrase { whole, unfinished } => {
                     let found_before = self.found();
-                    self.add_indexed(&whole).await?;
+                    self.add_indexed(&whole, None).await?;
                     if self.found() == found_before {
-                        self.add_indexed(&unfinished).await?;
+                        self.add_indexed(&unfinished, None).await?;
                     }
                 }
                 Step::Substrings => {
@@ -253,12 +263,19 @@ impl Search<'_> {
     }
 
     /// Reads on until the page is full, so videos that the caller may not see crowd out no others.
-    async fn add_indexed(&mut self, clause: &Clause) -> Result<(), Failure> {
+    async fn add_indexed(
+        &mut self,
+        clause: &Clause,
+        date: Option<&TypedDate>,
+    ) -> Result<(), Failure> {
         let first_new = self.videos.len();
         let mut cursor = None;
         while let Ok(engine) = self.engine {
             let found = engine.find(clause, cursor).await;
-            let Some(candidates) = self.unless_failed(found) else { break };
+            let Some(mut candidates) = self.unless_failed(found) else { break };
+            if let Some(date) = date {
+                self.in_catalog(|it| it.retain_recorded_in(&mut candidates.ids, date)).await?;
+            }
             self.add(&candidates.ids).await?;
 
             cursor = candidates.next_cursor;
@@ -360,9 +377,14 @@ impl Search<'_> {
         let read = engine.passages(&Vec::from_iter(videos.iter().map(id_of))).await;
         let Some(all_passages) = self.unless_failed(read) else { return };
 
-        let finder = MomentFinder::new(&self.query);
+        let whole_finder = MomentFinder::new(&self.query);
+        let by_rest = self.found_by_rest.as_ref().map(|(rest, ids)| (MomentFinder::new(rest), ids));
         block_in_place(|| {
             for (video, passages) in videos.iter_mut().zip(&all_passages) {
+                let finder = match &by_rest {
+                    Some((finder, ids)) if ids.contains(&id_of(video)) => finder,
+                    _ => &whole_finder,
+                };
                 let is_found_at_moment = self.found_at_moment.contains(&id_of(video));
                 let names = is_found_at_moment
                     .then(|| format!("{} {} {}", video.title, video.series, video.folder()));

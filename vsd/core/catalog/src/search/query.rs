@@ -87,8 +87,10 @@ pub struct Clause {
 pub enum Step {
     /// The catalog has the words in its title, series or folder.
     Names,
-    /// The video was recorded on this day, or in this month.
+    /// The video was recorded on this day, or in this month or year. The catalog has the other words.
     Recorded(TypedDate),
+    /// The video was recorded then, and the index has the other words, which make this query.
+    SpokenIn(TypedDate, Query),
     /// The video is in a playlist that has the words in its name.
     Playlists,
     Index(Clause),
@@ -146,9 +148,9 @@ impl Query {
 
         let all_in = |field, terms| Step::Index(Clause { field, terms, must_be_near: false });
         let mut steps = vec![Step::Names, Step::Playlists];
-        if !self.has_quotes
-            && let Some(date) = TypedDate::parse(&self.words())
-        {
+        let date = if self.has_quotes { None } else { TypedDate::parse(&self.words()) };
+        let is_year = date.as_ref().is_some_and(|date| matches!(date.period, Period::Year(_)));
+        if let Some(date) = date.clone().filter(|_| !is_year) {
             // The numbers of a day are in the names of many other files.
             let at = usize::from(!matches!(date.period, Period::Day(_)));
             steps.insert(at, Step::Recorded(date));
@@ -165,6 +167,13 @@ impl Query {
             let terms = self.whole_terms();
             steps.push(Step::Index(Clause { field: Field::Everything, terms, must_be_near: true }));
         }
+        if let Some(date) = date {
+            // A year alone may as well be a number that is written or spoken.
+            steps.extend(is_year.then(|| Step::Recorded(date.clone())));
+
+            let rest = Self::parse(&date.other_words.join(" "));
+            steps.extend((!rest.terms.is_empty()).then_some(Step::SpokenIn(date, rest)));
+        }
         steps.extend([Step::Substrings, Step::Typos]);
 
         // Whole words fit better, and common ones fill the page without the cost of their prefixes.
@@ -175,6 +184,13 @@ impl Query {
             }
         }
         steps
+    }
+
+    /// The question for videos that have all its words anywhere.
+    #[must_use]
+    pub fn anywhere(&self) -> Clause {
+        let terms = self.terms_with_prefixes(EARLIER_PREFIX_CHARS_MIN);
+        Clause { field: Field::Everything, terms, must_be_near: false }
     }
 
     fn phrase_step(&self) -> Step {

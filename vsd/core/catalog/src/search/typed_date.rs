@@ -1,4 +1,4 @@
-//! Reads a day or a month in what somebody has typed, as in `10 Aug 2022` or `march 2024`.
+//! Reads a day, a month or a year in what somebody has typed, as in `10 Aug 2022` or `march 2024`.
 
 use vs_library::dates::{calendar::month_named, period::Period};
 
@@ -21,7 +21,7 @@ impl TypedDate {
     /// Finds the longest date among the words.
     pub(super) fn parse(typed: &[String]) -> Option<Self> {
         let words = Vec::from_iter(typed.iter().map(|word| Word::parse(word)));
-        [3, 2].into_iter().find_map(|length| {
+        [3, 2, 1].into_iter().find_map(|length| {
             let (at, period) = words
                 .windows(length)
                 .enumerate()
@@ -56,6 +56,7 @@ fn period_of(words: &[Word]) -> Option<Period> {
             format!("{year}-{month}")
         }
         [Number(day), Month(month)] | [Month(month), Number(day)] => format!("--{month}-{day}"),
+        [Year(year)] => year.to_string(),
         _ => return None,
     })
 }
@@ -74,6 +75,7 @@ mod tests {
             ("August 10th, 2022", "2022-08-10"),
             ("24 december", "--12-24"),
             ("june 1966", "1966-06"),
+            ("2022", "2022"),
         ] {
             let date = TypedDate::parse(&typed_words(&format!("lake {typed}"))).expect(typed);
             assert_eq!(

@@ -176,6 +176,12 @@ impl Listings<'_> {
         found.into_iter().map(|(_, id)| id).collect()
     }
 
+    /// Keeps the videos that were recorded on a date.
+    pub fn retain_recorded_in(&self, ids: &mut Vec<VideoId>, typed: &TypedDate) {
+        let date_of = |id: VideoId| self.recording(self.video(id)?);
+        ids.retain(|id| typed.period.contains(date_of(*id)));
+    }
+
     /// The videos that have the words but for typos. The shortest title fits best.
     #[must_use]
     pub fn misspelt(&self, query: &Query) -> Vec<VideoId> {
