@@ -4,12 +4,13 @@ use vs_core::{
     error::{ErrorCode, Failure},
     manifest::{Track, TrackKind},
     media::{
+        choice::pick_remembered,
         language::LanguageTag,
         menu::{audio_rank, best_in_language, forced_subtitles, labels},
         rendition::Rendition,
     },
 };
-use vs_library::watching::{Languages, SUBTITLES_OFF};
+use vs_library::watching::Languages;
 
 use crate::options::TrackSelection;
 
@@ -66,10 +67,10 @@ pub(crate) fn select_tracks(
     Ok(Tracks { selected, alternatives })
 }
 
-/// Asks for the preferred languages where the command line names none, and the video has them.
+/// Asks for the tracks that the viewer prefers where the command line names none, and the video has them.
 pub(crate) fn prefer(selection: &mut TrackSelection, tracks: &[Track], languages: Languages) {
-    let available = |kind, name: Option<String>| {
-        name.filter(|name| name != SUBTITLES_OFF && find_track(tracks, kind, name).is_ok())
+    let available = |kind, choice: Option<String>| {
+        pick_remembered(tracks, kind, choice.as_deref()).map(|at| tracks[at].name.clone())
     };
 
     if selection.audio.is_none() {

@@ -31,8 +31,8 @@ pub fn lookup_ms_max(duration_ms: u64) -> u64 {
     (duration_ms / 2).min(LOOKUP_MS_MAX)
 }
 
-/// The languages that a viewer has chosen last, as BCP 47 tags. `None` leaves the choice to the
-/// file.
+/// The tracks that a viewer has chosen last, each as the text of a [`TrackChoice`](vs_core::media::choice::TrackChoice).
+/// `None` leaves the choice to the file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Languages {
     pub audio: Option<String>,

@@ -17,7 +17,7 @@ use vsd_base::{
 
 use crate::state::Shared;
 
-/// At least one of the two keys is needed.
+/// `position_ms` or `watched` is needed.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewPosition {
@@ -25,6 +25,8 @@ pub(crate) struct NewPosition {
     position_ms: Option<u64>,
     /// Marks the video, whatever the position is.
     watched: Option<bool>,
+    /// For a report that is sent again: how old it is. It does not replace a newer position.
+    age_ms: Option<u64>,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -38,9 +40,9 @@ pub(crate) struct Played {
 #[derive(Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct PreferredLanguages {
-    /// BCP 47, such as `pt-BR`.
+    /// BCP 47, such as `pt-BR`, `en-x-ad` for audio description, or `und-x-2` for the second track without a language.
     audio: Option<String>,
-    /// The subtitle language as a BCP 47 tag, or `off`.
+    /// The same, with `-x-sdh` for the hard of hearing, or `off`.
     subtitles: Option<String>,
 }
 
@@ -54,14 +56,14 @@ pub(crate) async fn set_position(
     State(gateway): Shared,
     call: Call,
     InPath(video): InPath,
-    JsonBody(NewPosition { position_ms, watched }): JsonBody<NewPosition>,
+    JsonBody(NewPosition { position_ms, watched, age_ms }): JsonBody<NewPosition>,
 ) -> Reply {
     if position_ms.is_none() && watched.is_none() {
         return Err(invalid("the body requires `position_ms` or `watched`").into());
     }
 
     let position_ms = position_ms.unwrap_or(0);
-    let request = v1::SetPositionRequest { video, position_ms, watched, age_ms: None };
+    let request = v1::SetPositionRequest { video, position_ms, watched, age_ms };
     Ok(json(&PositionRow::new(&gateway.library().set_position(&call.caller, request).await?)))
 }
 

@@ -7,6 +7,7 @@ use vs_client::rpc;
 use vs_core::{
     id::VideoId,
     manifest::{Track, TrackKind},
+    media::choice::TrackChoice,
 };
 use vs_library::watching::{Languages, SUBTITLES_OFF, lookup_ms_max};
 use vs_wire::v1;
@@ -21,7 +22,7 @@ const LANGUAGES_TIMEOUT: Duration = Duration::from_secs(2);
 /// What one run has to remember. Playing never waits for it.
 #[derive(Debug, Default)]
 pub(super) struct Memory {
-    /// What was chosen in this run. A track without a language is known by its name.
+    /// What was chosen in this run.
     pub(super) chosen: Languages,
     /// What the cluster was not told yet.
     unsent: Languages,
@@ -32,16 +33,21 @@ pub(super) struct Memory {
 impl Memory {
     /// Notes the audio or the subtitles that the user has asked for by this name.
     pub(super) fn choose(&mut self, tracks: &[Track], kind: TrackKind, name: &str) {
-        let track = if name == SUBTITLES_OFF { None } else { find_track(tracks, kind, name).ok() };
-        let language = track.and_then(|at| tracks[at].language_tag()).map(|tag| tag.to_string());
-        let chosen = Some(language.clone().unwrap_or_else(|| name.to_owned()));
-
-        if kind == TrackKind::Audio {
-            self.unsent.audio = language;
-            self.chosen.audio = chosen;
+        let choice = if name == SUBTITLES_OFF {
+            Some(name.to_owned())
         } else {
-            self.unsent.subtitles = if name == SUBTITLES_OFF { chosen.clone() } else { language };
-            self.chosen.subtitles = chosen;
+            let track = find_track(tracks, kind, name).ok().map(|at| &tracks[at]);
+            track.and_then(|track| TrackChoice::of(tracks, track)).map(|it| it.to_string())
+        };
+        let Some(choice) = choice else { return };
+
+        // Audio that is turned off stays so only for this run.
+        if kind == TrackKind::Audio {
+            self.unsent.audio = (name != SUBTITLES_OFF).then(|| choice.clone());
+            self.chosen.audio = Some(choice);
+        } else {
+            self.unsent.subtitles = Some(choice.clone());
+            self.chosen.subtitles = Some(choice);
         }
     }
 

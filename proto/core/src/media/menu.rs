@@ -75,11 +75,16 @@ fn flag_label(flag: TrackFlag, kind: TrackKind) -> Option<&'static str> {
 }
 
 /// Sorts audio tracks so that the one to play is first: what the file marks as default, and then
-/// what is no commentary or description. Many files mark all their tracks, or none.
+/// what is no description. Many files mark all their tracks, or none. A commentary comes last, however it is marked.
 #[must_use]
 pub fn audio_rank(track: &Track) -> impl Ord + use<> {
     let is_rendition = Rendition::from_name(&track.name).is_some();
-    (!track.has_flag(TrackFlag::Default), is_extra(track), is_rendition)
+    (
+        track.has_flag(TrackFlag::Commentary),
+        !track.has_flag(TrackFlag::Default),
+        is_extra(track),
+        is_rendition,
+    )
 }
 
 /// Whether a track talks about the video instead of being part of it.

@@ -2,6 +2,7 @@
 
 pub mod boxes;
 pub mod captions;
+pub mod choice;
 pub mod details;
 pub mod index;
 pub mod kept_range;

@@ -1,6 +1,7 @@
 // What all scripts share. Text reaches a page only as `textContent`, or as markup of the server.
 
 export const RETRY_MS = 2000;
+const UNAVAILABLE = [502, 503, 504];
 /** Whether the page has only a player, and is meant for a frame in another site. */
 export const IS_EMBEDDED = document.body.classList.contains('embedded');
 
@@ -23,14 +24,14 @@ export function need(selector, type, parent = document) {
 }
 
 /**
- * Loads a page without showing it. It is empty if the library does not answer.
+ * Loads a page without showing it. It is empty if the library does not answer, or a proxy says so.
  *
  * @param {string} url
  * @param {number} timeoutMs
  */
 export async function fetchPage(url, timeoutMs) {
   const text = await fetch(url, { signal: AbortSignal.timeout(timeoutMs) })
-    .then((answer) => answer.text())
+    .then((answer) => (UNAVAILABLE.includes(answer.status) ? '' : answer.text()))
     .catch(() => '');
   return new DOMParser().parseFromString(text, 'text/html');
 }

@@ -4,9 +4,10 @@ use serde::Serialize;
 use vs_core::{
     manifest::{Track, TrackKind},
     media::{
+        choice::pick_remembered,
         details::TrackFlag,
         language::LanguageTag,
-        menu::{audio_rank, best_in_language, forced_subtitles},
+        menu::{audio_rank, forced_subtitles},
     },
 };
 use vs_library::watching::{Languages, SUBTITLES_OFF};
@@ -106,9 +107,8 @@ impl<'a> File<'a> {
         full.or_else(|| self.index_of(&self.tracks[forced_subtitles(self.tracks, heard)?]))
     }
 
-    fn best_in(&self, kind: TrackKind, language: Option<&str>) -> Option<usize> {
-        let best = best_in_language(self.tracks, kind, &LanguageTag::parse(language?)?)?;
-        self.index_of(&self.tracks[best])
+    fn best_in(&self, kind: TrackKind, choice: Option<&str>) -> Option<usize> {
+        self.index_of(&self.tracks[pick_remembered(self.tracks, kind, choice)?])
     }
 
     /// The first subtitles in a language that have no track.

@@ -2,7 +2,7 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    media::language::LanguageTag,
+    media::choice::TrackChoice,
 };
 use vs_library::{
     marks::{Skips, has_reached_credits},
@@ -153,8 +153,8 @@ fn viewer_of(caller: &Caller) -> Result<ViewerId, Failure> {
 }
 
 fn parse_language(text: &str) -> Result<Option<String>, Failure> {
-    match LanguageTag::parse(text) {
-        Some(tag) => Ok(Some(tag.to_string())),
+    match TrackChoice::parse(text) {
+        Some(choice) => Ok(Some(choice.to_string())),
         None if text.is_empty() => Ok(None),
         None => Err(Failure::new(ErrorCode::Invalid, format!("invalid language `{text:.40}`"))
             .hint("use a code like `de`, `deu` or `pt-BR`")),

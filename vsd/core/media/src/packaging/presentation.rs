@@ -317,7 +317,8 @@ impl Presentation {
 
     /// The names of these audio streams in menus. A rendition has that of the track that it stands
     /// for.
-    pub(crate) fn audio_labels(&self, audio: &[&Stream]) -> Vec<String> {
+    #[must_use]
+    pub fn audio_labels(&self, audio: &[&Stream]) -> Vec<String> {
         let source_of = |stream: &Stream| match stream.rendition()? {
             Rendition::Aac { source } => self.stream(&source),
             Rendition::Quick { .. } | Rendition::H264 { .. } => None,

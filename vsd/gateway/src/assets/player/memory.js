@@ -1,43 +1,67 @@
 // Tells the library where the viewer is, for how long they watch, and what they have chosen.
 
-/** @import { VideoInfo, Languages, MarkKind } from './stream.js' */
+import { RETRY_MS, sleep } from '../dom.js';
+
+/** @import { VideoInfo, MarkKind } from './stream.js' */
 
 const REPORT_MS = 10_000;
 /** A video that plays tells its time more often than this. */
 const UPDATE_GAP_MS = 2000;
 
-/**
- * What was chosen on this page. It also carries over to the next episode for visitors of a link.
- *
- * @type {Languages}
- */
-const chosen = {};
+/** The tracks that were chosen on this page. They carry over to the next episode, also for visitors of a link. */
+const chosen = new URLSearchParams();
+
+/** @type {Map<string, object>} The newest report on each subject. It replaces those that are still unsent. */
+const newest = new Map();
 
 /**
- * Nothing waits for the answer, and nothing is sent again: a late report would count as the newest.
+ * Returns false if the library has not answered, or is not ready.
  *
  * @param {string} method
  * @param {string} url
  * @param {object} body
  */
-function send(method, url, body) {
-  fetch(url, { method, body: JSON.stringify(body), keepalive: true }).catch(() => {});
+const send = (method, url, body) =>
+  fetch(url, { method, body: JSON.stringify(body), keepalive: true }).then(
+    (answer) => answer.status < 500,
+    () => false,
+  );
+
+/**
+ * Sends a report until it arrives, or until there is a newer one on its subject. Counts are not sent this way, because a
+ * request may have counted although its answer was lost.
+ *
+ * @param {string} subject
+ * @param {(ageMs?: number) => Promise<boolean>} attempt A repeated one is told the age of the report.
+ */
+async function deliver(subject, attempt) {
+  const madeAtMs = Date.now();
+  newest.set(subject, attempt);
+
+  let hasArrived = await attempt();
+  while (!hasArrived) {
+    await sleep(RETRY_MS);
+    if (newest.get(subject) !== attempt) return;
+    hasArrived = await attempt(Math.max(0, Date.now() - madeAtMs));
+  }
+}
+
+/** @param {string} url Of the next video's page. */
+export function withChosenTracks(url) {
+  const extended = new URL(url);
+  for (const [kind, choice] of chosen) extended.searchParams.set(kind, choice);
+  return extended.href;
 }
 
 /**
  * @param {VideoInfo} info
- * @returns {Languages}
+ * @param {'audio' | 'subtitles'} kind
+ * @param {string | null | undefined} choice A commentary has none.
  */
-export const preferredLanguages = (info) => ({ ...info.languages, ...chosen });
-
-/**
- * @param {VideoInfo} info
- * @param {keyof Languages} kind
- * @param {string | undefined} language
- */
-export function rememberLanguage(info, kind, language = 'und') {
-  chosen[kind] = language;
-  if (info.languages && language !== 'und') send('PATCH', '/languages', { [kind]: language });
+export function rememberChoice(info, kind, choice) {
+  if (!choice) return;
+  chosen.set(kind, choice);
+  if (info.isRemembered) deliver(kind, () => send('PATCH', '/languages', { [kind]: choice }));
 }
 
 /**
@@ -45,7 +69,7 @@ export function rememberLanguage(info, kind, language = 'und') {
  * @param {MarkKind[]} kinds
  */
 export function rememberSkips(info, kinds) {
-  if (info.skips) send('PUT', '/skips', { kinds });
+  if (info.skips) deliver('skips', () => send('PUT', '/skips', { kinds }));
 }
 
 /**
@@ -93,7 +117,7 @@ function playedSeconds({ played }) {
 export function rememberWatching(video, info, start, signal) {
   const countView = () => send('POST', `${info.base}/views`, {});
   video.addEventListener('playing', countView, { once: true, signal });
-  if (!info.languages) {
+  if (!info.isRemembered) {
     countPlayedTime(video, (body) => send('POST', `${info.base}/played`, body), signal);
     return;
   }
@@ -110,7 +134,8 @@ export function rememberWatching(video, info, start, signal) {
     if (isLookup || video.played.length === 0 || positionMs === reportedMs) return;
 
     reportedMs = positionMs;
-    send('PUT', `${info.base}/position`, { position_ms: positionMs });
+    const url = `${info.base}/position`;
+    deliver(url, (ageMs) => send('PUT', url, { position_ms: positionMs, age_ms: ageMs }));
   };
 
   const timer = setInterval(report, REPORT_MS);

@@ -1,45 +1,19 @@
 // What the menus of the player offer: audio, subtitles, quality, speed and chapters.
 
 import { Choice } from './choice.js';
-import { preferredLanguages, rememberLanguage } from './memory.js';
+import { rememberChoice } from './memory.js';
 
 /** @import { Level, MediaPlaylist } from 'hls.js' */
-/** @import { VideoInfo, Stream } from './stream.js' */
+/** @import { MenuTrack, VideoInfo, Stream } from './stream.js' */
 
 const SPEEDS = [0.125, 0.25, 0.5, 0.75, 1, 1.25, 1.5, 2];
 const OFF = 'off';
 
-/** @param {string | null | undefined} tag Such as `pt-BR`. */
-const withoutRegion = (tag) => (tag ?? 'und').split('-')[0];
-
 /**
- * The first ordinary track of a language, if possible of its region too.
- *
- * @param {MediaPlaylist[]} tracks
- * @param {string | null | undefined} tag
+ * @param {MenuTrack[]} listed
+ * @param {MediaPlaylist | undefined} track
  */
-export function inLanguage(tracks, tag) {
-  if (!tag) return undefined;
-  const fitting = tracks.filter(
-    ({ lang, forced }) => !forced && withoutRegion(lang) === withoutRegion(tag),
-  );
-  return fitting.find(({ lang }) => lang === tag) ?? fitting.at(0);
-}
-
-/**
- * The position of the forced subtitles for this audio, or -1. An unknown language fits any other.
- *
- * @param {MediaPlaylist[]} subtitles
- * @param {MediaPlaylist | undefined} audio
- */
-function forcedSubtitles(subtitles, audio) {
-  const spoken = withoutRegion(audio?.lang);
-  const same = subtitles.findIndex(({ lang, forced }) => forced && withoutRegion(lang) === spoken);
-  if (same >= 0) return same;
-  return subtitles.findIndex(
-    ({ lang, forced }) => forced && [spoken, withoutRegion(lang)].includes('und'),
-  );
-}
+const entryOf = (listed, track) => listed.find(({ name }) => name === track?.name);
 
 /**
  * Offers the languages, and turns on the subtitles that the viewer prefers.
@@ -49,15 +23,17 @@ function forcedSubtitles(subtitles, audio) {
  * @param {MediaPlaylist[]} subtitles
  */
 export function offerLanguages(stream, audio, subtitles) {
-  const preferred = inLanguage(subtitles, preferredLanguages(stream.info).subtitles);
+  const { info } = stream;
+  const { tracks } = info;
   // Until somebody has chosen subtitles, the forced ones follow the audio.
-  let hasChosenSubtitles = preferred !== undefined;
+  let hasChosenSubtitles = tracks.preferredSubtitles !== null;
 
   const audioNames = audio.map((track) => track.name);
   const audioMenu = new Choice('audio', 'Audio', audioNames, (at) => {
-    if (!hasChosenSubtitles) showSubtitles(forcedSubtitles(subtitles, audio[at]));
+    const entry = entryOf(tracks.audio, audio[at]);
+    if (!hasChosenSubtitles) showSubtitles(entry?.forcedSubtitles);
     stream.chooseAudio(audio[at]);
-    rememberLanguage(stream.info, 'audio', audio[at].lang);
+    rememberChoice(info, 'audio', entry?.choice);
   });
   audioMenu.chosen = audioNames.indexOf(stream.audio?.name ?? '');
 
@@ -65,19 +41,21 @@ export function offerLanguages(stream, audio, subtitles) {
   const subtitleMenu = new Choice('subtitles', 'Subtitles', subtitleNames, (at) => {
     hasChosenSubtitles = true;
     stream.chooseSubtitles(at - 1);
-    const isOff = at === 0 || subtitles[at - 1].forced;
-    rememberLanguage(stream.info, 'subtitles', isOff ? OFF : subtitles[at - 1].lang);
+    const choice = at === 0 ? OFF : entryOf(tracks.subtitles, subtitles[at - 1])?.choice;
+    rememberChoice(info, 'subtitles', choice);
   });
 
-  /** @param {number} at */
-  const showSubtitles = (at) => {
+  /** @param {string | null | undefined} wanted */
+  const showSubtitles = (wanted) => {
+    const at = subtitles.findIndex(({ name }) => name === wanted);
     stream.chooseSubtitles(at);
     subtitleMenu.chosen = at + 1;
   };
-  const firstAt = preferred
-    ? subtitles.indexOf(preferred)
-    : forcedSubtitles(subtitles, stream.audio);
-  if (firstAt >= 0) showSubtitles(firstAt);
+  const forced = stream.audio
+    ? entryOf(tracks.audio, stream.audio)?.forcedSubtitles
+    : tracks.forcedWithoutAudio;
+  const first = tracks.preferredSubtitles ?? forced;
+  if (first) showSubtitles(first);
 }
 
 /** @param {Stream} stream */

@@ -1,20 +1,40 @@
 // Goes on to the next episode or clip, or back. The video element stays, so that full screen and the browser's
 // permission to play do too.
 
-import { fetchPage, IS_EMBEDDED, need } from '../dom.js';
+import { fetchPage, IS_EMBEDDED, need, RETRY_MS, sleep } from '../dom.js';
 import { focusPicture } from './input.js';
+import { withChosenTracks } from './memory.js';
+import { NO_ANSWER, showTrouble } from './stream.js';
 
 const PAUSE_MS = 5000;
 const TIMEOUT_MS = 10_000;
 
 /**
+ * Loads a page, and tries again while the library does not answer. Returns nothing once `signal` is aborted.
+ *
+ * @param {string} url
+ * @param {AbortSignal} signal
+ */
+async function awaitPage(url, signal) {
+  for (; !signal.aborted; await sleep(RETRY_MS)) {
+    const page = await fetchPage(url, TIMEOUT_MS);
+    if (page.body.hasChildNodes()) return page;
+    if (!signal.aborted) showTrouble(NO_ANSWER);
+  }
+  return undefined;
+}
+
+/**
  * Puts the texts of another video's page into this one.
  *
  * @param {string} url
+ * @param {AbortSignal} signal
  * @returns {Promise<HTMLElement | undefined>} Its player, which has the facts of its video.
  */
-async function turnTo(url) {
-  const page = await fetchPage(url, TIMEOUT_MS);
+async function turnTo(url, signal) {
+  const page = await awaitPage(withChosenTracks(url), signal);
+  if (!page) return undefined;
+
   const player = page.getElementById('player');
   if (!player) {
     // That page says what is wrong.
@@ -50,8 +70,13 @@ export function followWithNext(video, notice, signal, playNext) {
     if (isLeaving) return;
     isLeaving = true;
     stay();
-    const player = await turnTo(link.href);
+
+    // Somebody who seeks while the library is away wants to stay with this video.
+    const seek = new AbortController();
+    video.addEventListener('seeking', () => seek.abort(), { once: true, signal });
+    const player = await turnTo(link.href, AbortSignal.any([signal, seek.signal]));
     if (player) playNext(player);
+    else isLeaving = !seek.signal.aborted;
   };
 
   for (const link of document.querySelectorAll('a')) {

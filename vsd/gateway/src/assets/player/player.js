@@ -7,8 +7,8 @@ import { removeChoices } from './choice.js';
 import { Gateways } from './gateways.js';
 import { listenToKeys, listenToSwipes, listenToTaps } from './input.js';
 import { watchLink } from './link.js';
-import { preferredLanguages, rememberWatching } from './memory.js';
-import { inLanguage, offerChapters, offerLanguages, offerQualities, offerSpeeds } from './menus.js';
+import { rememberWatching } from './memory.js';
+import { offerChapters, offerLanguages, offerQualities, offerSpeeds } from './menus.js';
 import { followWithNext } from './next.js';
 import { followMarks, offerSkips } from './skip.js';
 import { Hls, play, Stream, showRefusal, showTrouble } from './stream.js';
@@ -44,12 +44,11 @@ function startOf(info) {
  * @param {AbortSignal} signal
  */
 function streamWithMenus(info, signal) {
-  const { audio } = preferredLanguages(info);
   const stream = new Stream(
     video,
     info,
     startOf(info),
-    (all) => inLanguage(all, audio) ?? all[0],
+    (all) => all.find(({ name }) => name === info.tracks.preferredAudio) ?? all[0],
     signal,
   );
 
@@ -79,8 +78,8 @@ function show(player) {
   showTrouble('');
   video.addEventListener('error', () => video.error && showRefusal(info), { signal });
 
-  if (info.languages) video.addEventListener('playing', forgetTime, { once: true, signal });
-  if (info.isClip) listenToSwipes(video, signal);
+  if (info.isRemembered) video.addEventListener('playing', forgetTime, { once: true, signal });
+  listenToSwipes(video, signal);
 
   // This comes before the stream, so that its last report does too.
   rememberWatching(video, info, startOf(info), signal);

@@ -31,24 +31,41 @@ import {
  * @property {string | null} storyboard
  * @property {{startMs: number, label: string}[]} chapters
  * @property {Mark[]} marks
- * @property {MarkKind[] | null} skips What the viewer skips without being asked. It is null like `languages`.
+ * @property {MarkKind[] | null} skips What the viewer skips without being asked. It is null if nothing is remembered.
  * @property {number} positionMs Where the viewer has left it.
  * @property {number} durationMs
  * @property {number} lookupMsMax Whoever begins elsewhere has to watch for this long to lose that place.
- * @property {boolean} isClip
- * @property {Languages | null} languages It is null if nothing is remembered for the viewer.
+ * @property {boolean} isRemembered Whether the library keeps the viewer's position and choices.
+ * @property {TrackMenus} tracks
  * @property {boolean} isUpright
  * @property {boolean} needsConversion Whether some browsers need a rendition that it has not got.
  */
 
-/** @typedef {{audio?: string | null, subtitles?: string | null}} Languages */
+/**
+ * The audio and the subtitles, by their names in the playlist.
+ *
+ * @typedef {object} TrackMenus
+ * @property {MenuTrack[]} audio
+ * @property {MenuTrack[]} subtitles
+ * @property {string | null} preferredAudio
+ * @property {string | null} preferredSubtitles
+ * @property {string | null} forcedWithoutAudio The subtitles that show by themselves in a silent video.
+ */
+
+/**
+ * @typedef {object} MenuTrack
+ * @property {string} name
+ * @property {string | null} choice What is remembered of somebody who chooses it.
+ * @property {string} [forcedSubtitles] Those that show by themselves with this audio.
+ */
+
 /** @typedef {'intro' | 'recap' | 'credits' | 'sponsor'} MarkKind */
 /** @typedef {{kind: MarkKind, startMs: number, endMs: number}} Mark */
 
 /** The class of hls.js, which its script has put there. */
 export const Hls = /** @type {typeof HlsPlayer} */ (Reflect.get(window, 'Hls'));
 
-const NO_ANSWER = 'The server is not responding. Retrying…';
+export const NO_ANSWER = 'The server is not responding. Retrying…';
 const NOT_MADE = 'This part of the video is not available right now. Retrying…';
 /** A video that changes more often than this is gone. */
 const CHANGE_MS_MIN = 10_000;

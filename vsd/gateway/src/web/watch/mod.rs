@@ -6,6 +6,7 @@ mod player;
 pub(super) mod playlist;
 pub(super) mod screen;
 mod stream;
+mod track_menus;
 
 use axum::{
     extract::State,
@@ -41,14 +42,18 @@ use super::parts::{
 use crate::state::{Gateway, Shared};
 use about::{AutoplayMode, WatchQueue};
 use screen::{PlayerContext, Screen};
+use track_menus::ChosenTracks;
 
 pub(crate) async fn page(
     State(gateway): Shared,
     call: Call,
     InPath(name): InPath,
     Params(list): Params<ClipList>,
+    Params(chosen): Params<ChosenTracks>,
 ) -> Reply {
-    let screen = Screen::of(&gateway, &call, name.as_str().into(), PlayerContext::Page).await?;
+    let screen =
+        Screen::with_tracks(&gateway, &call, name.as_str().into(), PlayerContext::Page, &chosen)
+            .await?;
     let video = &screen.video;
     let queue = match in_playlist(&gateway, &call, video, list).await? {
         Some(queue) => queue,

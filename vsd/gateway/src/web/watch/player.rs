@@ -6,13 +6,13 @@ use vs_core::unit::format_length;
 use vs_library::{
     artwork::PictureRole,
     marks::{MarkKind, Skips},
-    naming::VideoKind,
     watching::{Languages, is_begun, lookup_ms_max},
 };
 use vs_wire::v1;
 use vsd_base::call::Call;
 use vsd_core_media::packaging::presentation::{Audience, Presentation};
 
+use super::track_menus::{ChosenTracks, TrackMenus};
 use crate::web::parts::urls;
 
 pub(super) struct Player<'a> {
@@ -22,6 +22,7 @@ pub(super) struct Player<'a> {
     pub(super) gateways: &'a [String],
     /// The languages that the caller prefers, or `None` if nothing is remembered.
     pub(super) languages: Option<Languages>,
+    pub(super) chosen: &'a ChosenTracks,
     pub(super) marks: &'a [v1::Mark],
     /// The kinds of marks that the caller skips, or `None` in the same case.
     pub(super) skips: Option<Skips>,
@@ -43,8 +44,8 @@ struct VideoInfo<'a> {
     position_ms: u64,
     duration_ms: u64,
     lookup_ms_max: u64,
-    is_clip: bool,
-    languages: Option<&'a Languages>,
+    is_remembered: bool,
+    tracks: TrackMenus,
     is_upright: bool,
     needs_conversion: bool,
 }
@@ -110,8 +111,12 @@ impl Player<'_> {
             position_ms: if resumes { position_ms } else { 0 },
             duration_ms,
             lookup_ms_max: lookup_ms_max(duration_ms),
-            is_clip: self.video.video_kind() == VideoKind::Clip,
-            languages: self.languages.as_ref(),
+            is_remembered: self.languages.is_some(),
+            tracks: TrackMenus::new(
+                self.presentation,
+                &self.languages.clone().unwrap_or_default(),
+                self.chosen,
+            ),
             is_upright: shape.is_some_and(|shape| shape.height > shape.width),
             needs_conversion: !self.presentation.plays_in_browsers(),
             base,

@@ -18,6 +18,7 @@ use vsd_base::{
 use super::{
     about::AutoplayMode,
     screen::{PlayerContext, Screen},
+    track_menus::ChosenTracks,
 };
 use crate::{state::Shared, web::parts::urls};
 
@@ -34,6 +35,7 @@ pub(crate) async fn embedded(
     call: Call,
     InPath(id): InPath<Uuid>,
     Params(params): Params<WatchPlaylistParams>,
+    Params(chosen): Params<ChosenTracks>,
 ) -> Reply {
     let library = gateway.library();
     library.freshest().await;
@@ -43,7 +45,9 @@ pub(crate) async fn embedded(
     let video = named.or(playlist.videos.first().copied());
     let video = video
         .ok_or_else(|| Failure::new(ErrorCode::NotFound, "this playlist has no videos yet"))?;
-    let screen = Screen::of(&gateway, &call, video.into(), PlayerContext::Embedded).await?;
+    let screen =
+        Screen::with_tracks(&gateway, &call, video.into(), PlayerContext::Embedded, &chosen)
+            .await?;
     let v1::Neighbours { number, count, previous, next } =
         library.neighbours_in(&call.caller, &playlist, video)?;
 

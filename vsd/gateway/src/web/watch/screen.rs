@@ -12,6 +12,7 @@ use super::{
     about::{About, WatchQueue},
     player::Player,
     stream,
+    track_menus::ChosenTracks,
 };
 use crate::{
     state::Gateway,
@@ -51,6 +52,17 @@ impl Screen {
         wanted: VideoRef<'_>,
         context: PlayerContext,
     ) -> Result<Self, Failure> {
+        Self::with_tracks(gateway, call, wanted, context, &ChosenTracks::default()).await
+    }
+
+    /// The screen of a video that follows another, in which these tracks were chosen.
+    pub(super) async fn with_tracks(
+        gateway: &Gateway,
+        call: &Call,
+        wanted: VideoRef<'_>,
+        context: PlayerContext,
+        chosen: &ChosenTracks,
+    ) -> Result<Self, Failure> {
         let caller = &call.caller;
         let library = gateway.library();
         let (mut detail, found) = library.find_for_page(caller, wanted).await?;
@@ -76,6 +88,7 @@ impl Screen {
                     chapters,
                     gateways: &gateways,
                     languages,
+                    chosen,
                     // Whoever looks for the place to cut must be able to play all of it.
                     marks: if context == PlayerContext::Trimming { &[] } else { &detail.marks },
                     skips: if context == PlayerContext::Page {
