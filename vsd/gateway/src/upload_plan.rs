@@ -49,6 +49,8 @@ pub(crate) struct FilePlan {
     /// The chosen folders that are exports of Google Takeout or V-Stack. Their JSON says who may see their videos, so those
     /// are left out, and need `vsctl upload -r`. An empty name stands for the files outside any folder.
     exports: Vec<String>,
+    /// For each of them, the path of a JSON file that shows this.
+    export_files: Vec<String>,
 }
 
 #[derive(Debug, Serialize, JsonSchema)]
@@ -102,6 +104,15 @@ pub(crate) async fn plan(body: Body) -> Reply {
         has_previews,
         files,
     });
-    let exports = exports.iter().map(|folder| folder.display().to_string()).collect();
-    Ok(json(&FilePlan { videos: videos.collect(), groups: groups.collect(), left_out, exports }))
+    let (exports, export_files) = exports
+        .iter()
+        .map(|(folder, json)| (folder.display().to_string(), json.display().to_string()))
+        .unzip();
+    Ok(json(&FilePlan {
+        videos: videos.collect(),
+        groups: groups.collect(),
+        left_out,
+        exports,
+        export_files,
+    }))
 }

@@ -48,8 +48,8 @@ pub struct UploadPlan {
     /// The other files that a person would miss, so no hidden ones.
     pub left_out: Vec<usize>,
     /// The chosen folders that are exports, whose JSON says who may see their videos. Only `vsctl` reads that, so their
-    /// videos are left out. An empty path stands for the files that were chosen by themselves.
-    pub exports: BTreeSet<PathBuf>,
+    /// videos are left out. An empty path stands for the files that were chosen by themselves. Each has the path of one such JSON.
+    pub exports: BTreeMap<PathBuf, PathBuf>,
 }
 
 impl ListedFile {
@@ -62,18 +62,21 @@ impl ListedFile {
         self.folder().iter().next().map_or(Path::new(""), Path::new)
     }
 
-    /// Whether this is the JSON of Google Takeout or of `vsctl export`, or a video that has one among `paths`.
-    fn is_of_export(&self, paths: &BTreeMap<&PathBuf, usize>) -> bool {
+    /// Returns the file if it is the JSON of Google Takeout or of `vsctl export`, or that JSON of a video if it is among `paths`.
+    fn json_of_export(&self, paths: &BTreeMap<&PathBuf, usize>) -> Option<PathBuf> {
         let name = self.path.file_name().unwrap_or_default().to_string_lossy();
         if is_takeout_name(&name) || name.ends_with(EXPORTED_JSON_ENDING) {
-            return true;
+            return Some(self.path.clone());
         }
         if !self.is_video() || name.ends_with(".json") {
-            return false;
+            return None;
         }
 
         let names = distinctive_json_names(&name);
-        names.iter().any(|json| paths.contains_key(&self.path.with_file_name(json)))
+        names
+            .iter()
+            .map(|json| self.path.with_file_name(json))
+            .find(|json| paths.contains_key(json))
     }
 
     /// The top folder is not among these. It was chosen on purpose, whatever it is called.
@@ -119,11 +122,13 @@ impl UploadPlan {
         let listings = listings_of(positions.keys().map(|path| path.as_path()));
 
         let has_json = positions.keys().any(|path| path.to_string_lossy().ends_with(".json"));
-        let mut exports = BTreeSet::new();
+        let mut exports = BTreeMap::new();
         for file in shown.iter().map(|at| &files[*at]) {
-            if has_json && !exports.contains(file.chosen_folder()) && file.is_of_export(&positions)
+            if has_json
+                && !exports.contains_key(file.chosen_folder())
+                && let Some(json) = file.json_of_export(&positions)
             {
-                exports.insert(file.chosen_folder().to_owned());
+                exports.insert(file.chosen_folder().to_owned(), json);
             }
         }
 
@@ -134,7 +139,7 @@ impl UploadPlan {
         let mut subtitles_by_stem = BTreeMap::new();
         for at in recordings(files, &shown) {
             let file = &files[at];
-            if exports.contains(file.chosen_folder()) {
+            if exports.contains_key(file.chosen_folder()) {
                 continue;
             }
             let stem = fold(&file.path.file_stem().unwrap_or_default().to_string_lossy());
@@ -188,7 +193,7 @@ impl UploadPlan {
             );
             let is_kept = all_files || (!videos.is_empty() && !may_hold_secrets(path));
 
-            if is_kept && !self.exports.contains(files[at].chosen_folder()) {
+            if is_kept && !self.exports.contains_key(files[at].chosen_folder()) {
                 grouping.add(at, path, &Vec::from_iter(videos));
             } else {
                 self.left_out.push(at);
@@ -289,7 +294,7 @@ mod tests {
         for json in ["a.mp4.json", "b.jpg.supplemental-metadata.json", "a.mp4.v-stack.json"] {
             let plan =
                 plan(&["d/2019/a.mp4", &format!("d/2019/{json}"), "d/Album/c.mp4", "e/f.mp4"]);
-            assert_eq!(plan.exports, [PathBuf::from("d")].into(), "{json}");
+            assert_eq!(plan.exports, [("d".into(), format!("d/2019/{json}").into())].into());
             assert_eq!(Vec::from_iter(plan.videos.iter().map(|video| video.file)), [3], "{json}");
         }
     }

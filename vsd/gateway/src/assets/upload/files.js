@@ -101,7 +101,7 @@ export async function sortOut(chosen, allFiles) {
    *   videos: {file: number, subtitles: number[], poster: number | null}[],
    *   groups: {videos: number[], has_previews: boolean, files: number[]}[],
    *   left_out: number[],
-   *   exports: string[],
+   *   export_files: string[],
    * }}
    */
   const plan = await response.json();
@@ -115,5 +115,6 @@ export async function sortOut(chosen, allFiles) {
     hasPreviews: group.has_previews,
     files: group.files.map((at) => chosen[at]),
   }));
-  return { videos, groups, leftOut: plan.left_out.map((at) => chosen[at]), exports: plan.exports };
+  const leftOut = plan.left_out.map((at) => chosen[at]);
+  return { videos, groups, leftOut, exports: plan.export_files };
 }

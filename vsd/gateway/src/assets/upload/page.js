@@ -175,12 +175,14 @@ function showEarlierFields(videos) {
   return true;
 }
 
-/** @param {string} folder Empty for files that were chosen by themselves. */
-function refusalOfExport(folder) {
-  const subject = folder ? `The folder “${folder}” is` : 'These files are from';
+/** @param {string} json The path of the file that makes its folder look like an export. */
+function refusalOfExport(json) {
+  const subject = json.includes('/')
+    ? `The folder “${json.split('/')[0]}” was`
+    : 'These files were';
   return (
-    `${subject} an export whose JSON files set who can see its videos. This page cannot read them, ` +
-    'so upload the folder from a terminal: vsctl upload -r FOLDER'
+    `${subject} left out, because “${json}” looks like a file of an export, which may set who can see ` +
+    'its videos. If it is not, move such files away. Otherwise upload from a terminal: vsctl upload -r FOLDER'
   );
 }
 
