@@ -168,11 +168,15 @@ async fn open_session(
     add_session(meta, account, session).await
 }
 
-/// Opens a session for a browser, and returns its new random secret.
+/// Opens a session for the browser of a device with this name, and returns its new random secret.
 #[boxed]
-pub async fn open_browser_session(meta: &Meta, account: &AccountRecord) -> Result<Secret, Failure> {
+pub async fn open_browser_session(
+    meta: &Meta,
+    account: &AccountRecord,
+    device: &str,
+) -> Result<Secret, Failure> {
     let secret = Secret(rand::random());
-    open_session(meta, account, secret.hash(), "browser").await?;
+    open_session(meta, account, secret.hash(), device).await?;
     Ok(secret)
 }
 

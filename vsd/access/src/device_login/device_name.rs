@@ -49,7 +49,8 @@ pub(super) fn app_name(client: &str) -> &'static str {
 }
 
 /// Derives a display name from a user agent, such as `Samsung TV` or `Firefox on Linux`.
-pub(super) fn device_name(user_agent: &str) -> String {
+#[must_use]
+pub fn device_name(user_agent: &str) -> String {
     let first_of = |signs: &Signs| {
         signs.iter().find(|(sign, _)| user_agent.contains(sign)).map(|(_, name)| *name)
     };

@@ -10,7 +10,7 @@
 
 mod approve;
 pub mod code;
-mod device_name;
+pub mod device_name;
 pub mod seats;
 #[cfg(test)]
 mod tests;

@@ -11,10 +11,16 @@ use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{error::Failure, token::Secret};
-use vsd_access::{cookie::Cookie, passwords::SESSION_LIFETIME, registration::registration_in};
+use vsd_access::{
+    cookie::Cookie, device_login::device_name::device_name, passwords::SESSION_LIFETIME,
+    registration::registration_in,
+};
 use vsd_base::{
     call::Call,
-    http::{problem::Reply, request::Params},
+    http::{
+        problem::Reply,
+        request::{Params, header_text},
+    },
     web_address::Caveat,
 };
 use vsd_core_state::meta::table::settings::Registration;
@@ -57,10 +63,12 @@ pub(crate) async fn page(
 pub(crate) async fn login(
     State(gateway): Shared,
     call: Call,
+    headers: HeaderMap,
     Fields(mut form): Fields<LoginForm, SMALL_FORM>,
 ) -> Response {
     let secret = Secret(rand::random());
     let password = std::mem::take(&mut form.password);
+    let device = device_of(&headers);
     let meta = gateway.meta();
     let login = gateway.access.logins.passwords.login(
         meta,
@@ -68,12 +76,17 @@ pub(crate) async fn login(
         &form.name,
         password,
         secret.hash(),
-        "browser",
+        &device,
     );
     match login.await {
         Ok(()) => logged_in(&call, secret, &form.next),
         Err(failure) => form_again(failure, |note| show(&gateway, &call, &form, note)),
     }
+}
+
+/// The name under which a browser is listed among the devices of its account.
+pub(super) fn device_of(headers: &HeaderMap) -> String {
+    device_name(header_text(headers, header::USER_AGENT).unwrap_or_default())
 }
 
 /// Gives the browser its session, and sends it on.

@@ -1,6 +1,6 @@
 //! Choosing a password: by an invitation, or in place of the current one.
 
-use axum::{extract::State, response::Response};
+use axum::{extract::State, http::HeaderMap, response::Response};
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -22,7 +22,7 @@ use vsd_base::{
 };
 use vsd_core_state::meta::table::Scope;
 
-use super::login::{logged_in, logged_in_for, tls_link};
+use super::login::{device_of, logged_in, logged_in_for, tls_link};
 use crate::{
     state::Shared,
     web::parts::{
@@ -81,6 +81,7 @@ pub(crate) async fn accept(
     State(gateway): Shared,
     call: Call,
     InPath(secret): InPath,
+    headers: HeaderMap,
     Fields(form): Fields<InvitationForm, SMALL_FORM>,
 ) -> Reply {
     let meta = gateway.meta();
@@ -96,7 +97,7 @@ pub(crate) async fn accept(
         let password = typed_twice(&form.password, &form.again)?;
         let account =
             gateway.access.logins.registrations.accept(meta, &call, &invitation, password).await?;
-        open_browser_session(meta, &account).await
+        open_browser_session(meta, &account, &device_of(&headers)).await
     };
     Ok(match Box::pin(accepted).await {
         Ok(session) => logged_in(&call, session, "/"),

@@ -1,6 +1,6 @@
 //! The page on which people create their own accounts, while registration is open.
 
-use axum::{extract::State, response::Response};
+use axum::{extract::State, http::HeaderMap, response::Response};
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -8,7 +8,7 @@ use vsd_access::{passwords::open_browser_session, registration::check_may_regist
 use vsd_base::{call::Call, http::problem::Reply};
 
 use super::{
-    login::{logged_in, tls_link},
+    login::{device_of, logged_in, tls_link},
     password::{new_password_fields, typed_twice},
 };
 use crate::{
@@ -40,6 +40,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
 pub(crate) async fn register(
     State(gateway): Shared,
     call: Call,
+    headers: HeaderMap,
     Fields(form): Fields<RegisterForm, SMALL_FORM>,
 ) -> Reply {
     call.check_may_carry_password()?;
@@ -49,7 +50,7 @@ pub(crate) async fn register(
         let password = typed_twice(&form.password, &form.again)?;
         let account =
             gateway.access.logins.registrations.register(meta, &call, &form.name, password).await?;
-        open_browser_session(meta, &account).await
+        open_browser_session(meta, &account, &device_of(&headers)).await
     };
 
     Ok(match Box::pin(registered).await {
