@@ -23,6 +23,7 @@ pub(crate) fn name_of_new(
 
     // The name would take the place of another account's display name wherever that is typed.
     if let Some(AccountRecord { name, .. }) = view.accounts_called(typed)?.pop() {
+        let name = if name.eq_ignore_ascii_case(typed) { name } else { display_name(typed) };
         return Err(Rejection::from(Reason::AccountExists { name }).into());
     }
     if name.chars().all(is_name_char) || !is_personal_name(typed) {

@@ -14,6 +14,7 @@ import { watchOverWebRtc } from './webrtc.js';
 
 /** @import { StreamStatus } from './status.js' */
 
+const NOT_FOUND = 404;
 const POLL_MS = 1000;
 const COUNTDOWN_MS = 250;
 /** A viewer who is further behind after rewinding, or at the end of a pause, is left there. */
@@ -207,7 +208,9 @@ Object.assign(follower, { isAtLiveEdge: true, seek: begin, onStream: follow });
 follower.onError = (/** @type {unknown} */ error) => {
   const isFinal = error instanceof Refusal && error.isFinal;
   if (isFinal) unload();
-  showTrouble(isFinal ? `Playback stopped: ${reasonOf(error)}.` : 'Reconnecting…');
+  const isGone = isFinal && error.status === NOT_FOUND;
+  const why = isGone ? 'the stream was removed, or is no longer shared with you' : reasonOf(error);
+  showTrouble(isFinal ? `Playback stopped: ${why}.` : 'Reconnecting…');
 };
 follower.follow(POLL_MS);
 setInterval(showCountdown, COUNTDOWN_MS);

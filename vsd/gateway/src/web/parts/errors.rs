@@ -82,7 +82,9 @@ pub(crate) fn form_again(failure: Failure, show: impl FnOnce(Markup) -> Response
 
 /// What has happened, and further sentences on why and what to do.
 fn explain(failure: &Failure) -> (String, Vec<String>) {
-    use ErrorCode::{Conflict, Denied, Invalid, Limited, MediaRejected, NoSpace, Unauthenticated};
+    use ErrorCode::{
+        Conflict, Denied, Invalid, Limited, MediaRejected, NoSpace, NotConfirmed, Unauthenticated,
+    };
 
     let (what, advice) = in_general(failure.code);
     if failure.code == ErrorCode::Timeout || failure.may_have_applied {
@@ -92,7 +94,14 @@ fn explain(failure: &Failure) -> (String, Vec<String>) {
 
     let is_about_the_request = matches!(
         failure.code,
-        Conflict | Denied | Invalid | Limited | MediaRejected | NoSpace | Unauthenticated
+        Conflict
+            | Denied
+            | Invalid
+            | Limited
+            | MediaRejected
+            | NoSpace
+            | NotConfirmed
+            | Unauthenticated
     );
     let specific = if is_about_the_request { for_people(&failure.what) } else { None };
     let Some(what) = specific else {
@@ -100,7 +109,10 @@ fn explain(failure: &Failure) -> (String, Vec<String>) {
     };
 
     let mut more: Vec<_> = failure.why.iter().filter_map(|why| for_people(why)).collect();
-    more.push(failure.hint.as_deref().and_then(for_people).unwrap_or(advice.to_owned()));
+
+    // A conflict that can be named, such as a name that is taken, is still there after a reload.
+    let advice = (failure.code != Conflict).then(|| advice.to_owned());
+    more.extend(failure.hint.as_deref().and_then(for_people).or(advice));
     (what, more)
 }
 
@@ -113,6 +125,9 @@ fn in_general(code: ErrorCode) -> (&'static str, &'static str) {
         ErrorCode::Invalid => ("that did not work", "check what you have entered, and try again"),
         ErrorCode::Conflict => {
             ("that cannot be done right now", "reload the page or try again later")
+        }
+        ErrorCode::NotConfirmed => {
+            ("that would let more people see a video", "to change its folder, use Move")
         }
         ErrorCode::Unauthenticated => {
             ("you are not logged in", "try again, or ask for an invitation")
@@ -139,6 +154,21 @@ pub(crate) fn for_people(sentence: &str) -> Option<String> {
 mod tests {
 
     use super::*;
+
+    #[test]
+    fn reloading_is_suggested_only_for_a_conflict_that_cannot_be_named() {
+        let suggests_reload =
+            |what| explain(&Failure::new(ErrorCode::Conflict, what)).1.concat().contains("reload");
+
+        assert!(!suggests_reload("the owner already has a playlist named `Trips`"));
+        assert!(suggests_reload("video 0123abcd was changed"));
+    }
+
+    #[test]
+    fn a_change_that_needs_a_confirmation_is_no_error_of_the_server() {
+        let (what, _) = explain(&Failure::new(ErrorCode::NotConfirmed, "use `--yes`"));
+        assert_eq!(what, "that would let more people see a video");
+    }
 
     #[test]
     fn a_page_warns_of_a_change_that_may_have_been_made() {
