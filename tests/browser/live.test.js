@@ -87,6 +87,12 @@ scenario('a camera goes live from the page, which says so where browsers need HT
     await page.locator('#messages').getByText('We cannot hear you').waitFor();
     await until('two slices', async () => (await live(node, 'show', 'Lecture')).duration_ms > 3000);
     assert.equal((await live(node, 'show', 'Lecture')).viewers, 0);
+
+    // Somebody who is on air is asked on this page, and stays on air after Cancel.
+    page.once('dialog', (dialog) => dialog.dismiss());
+    await page.getByRole('button', { name: 'End the stream' }).click();
+    assert.equal(await page.locator('#stop:visible').textContent(), 'Stop streaming');
+
     await page.locator('#screen').click();
     await page.getByLabel('Stream key').waitFor({ state: 'hidden' });
     await page.locator('#camera').waitFor();

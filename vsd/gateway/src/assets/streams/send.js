@@ -21,6 +21,9 @@ const NEEDS_H264 =
   'This browser cannot send H.264. In Firefox, enable the OpenH264 plug-in in about:addons. ' +
   'Otherwise use another browser, or stream from OBS.';
 
+const END_QUESTION = 'End the stream? It is saved as a video and cannot be resumed.';
+const NEW_KEY_QUESTION = 'Create a new key? This disconnects your broadcast.';
+
 const { id } = need('#studio', HTMLElement).dataset;
 const gateways = new Gateways([]);
 const source = new Source();
@@ -77,6 +80,22 @@ function stop() {
   onAir = null;
   problem = '';
   showButtons();
+}
+
+/**
+ * The page that asks about a control would stop the camera, so somebody who is on air is asked here.
+ *
+ * @param {SubmitEvent} event
+ */
+function confirmOnAir(event) {
+  if (onAir) {
+    const isEnd = event.submitter?.getAttribute('value') === 'end';
+    if (!confirm(isEnd ? END_QUESTION : NEW_KEY_QUESTION)) return event.preventDefault();
+
+    const fields = { type: 'hidden', name: 'confirmed', value: 'true' };
+    need('#controls', HTMLElement).append(Object.assign(document.createElement('input'), fields));
+  }
+  stop();
 }
 
 function showButtons() {
@@ -207,7 +226,7 @@ if (!problem) {
   need('#screen', HTMLElement).addEventListener('click', () => goLive('screen'));
   need('#rehearse', HTMLElement).addEventListener('click', () => capture('camera'));
   need('#stop', HTMLElement).addEventListener('click', stop);
-  need('#controls', HTMLElement).addEventListener('submit', stop);
+  need('#controls', HTMLElement).addEventListener('submit', confirmOnAir);
 }
 need('#call-break', HTMLElement).addEventListener('click', takeBreak);
 need('#resume', HTMLElement).addEventListener('click', () => control('resume', {}));
