@@ -156,15 +156,29 @@ impl Library {
             return Ok(v1::Neighbours::default());
         };
 
-        let describe = |id: Option<&VideoId>| {
-            Ok::<_, Failure>(self.describe_shown(caller, id.copied().as_slice())?.pop())
-        };
         Ok(v1::Neighbours {
             number: at as u64 + 1,
             count: videos.len() as u64,
-            previous: describe(videos[..at].last())?,
-            next: describe(videos.get(at + 1))?,
+            previous: self.first_playable(caller, videos[..at].iter().rev())?,
+            next: self.first_playable(caller, videos[at + 1..].iter())?,
         })
+    }
+
+    /// A playlist goes on past a video that is still being processed, or that has no tracks.
+    fn first_playable<'a>(
+        &self,
+        caller: &Caller,
+        ids: impl Iterator<Item = &'a VideoId>,
+    ) -> Result<Option<v1::Video>, Failure> {
+        let plays = |video: &v1::Video| {
+            video.status() == v1::VideoStatus::Ready || video.stream().is_open()
+        };
+        for id in ids {
+            if let Some(video) = self.describe_shown(caller, &[*id])?.pop().filter(plays) {
+                return Ok(Some(video));
+            }
+        }
+        Ok(None)
     }
 
     /// The episodes around a video, by this node's state.
