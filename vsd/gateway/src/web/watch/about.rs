@@ -7,6 +7,7 @@ use vs_core::{
     unit::{format_length, human_bytes},
 };
 use vs_json::video::tag_text;
+use vs_library::dates::period::Period;
 use vs_library::{folder::FOLDER_TAG, naming::VideoKind};
 use vs_wire::v1::{self, VideoStatus};
 use vsd_base::call::Call;
@@ -133,7 +134,7 @@ impl About<'_> {
             } @else if video.video_kind() == VideoKind::Film && video.status() == VideoStatus::Ready {
                 a href=(urls::film_page(&video.id)) { "About this film" }
             } @else if self.queue.list.timeline {
-                a href="/browse/timeline" { "Timeline" }
+                a href={ "/browse/timeline?name=" (Period::section_of(video.local_date())) } { "Timeline" }
             } @else if !folder.is_top() {
                 (to_folder())
             }
@@ -155,7 +156,9 @@ impl About<'_> {
             @if let Some(next) = &neighbours.next {
                 a.button rel="next" href=(urls::play(call, &next.id, *list))
                     data-sequel=(autoplay_mode.as_str()) {
-                    "Next: " (short_title(next))
+                    "Next: "
+                    @if !next.series.is_empty() && next.season != self.video.season { (season_name(next.season)) ", " }
+                    (short_title(next))
                 }
                 @if *autoplay_mode == AutoplayMode::Offered {
                     a.button href=(urls::play(call, id, ClipList { all: true, ..*list })) { "Play all" }
