@@ -25,11 +25,11 @@ document.querySelectorAll('#live').forEach(keepLive);
 document.querySelectorAll('[data-reload]').forEach(reloadSoon);
 document.querySelectorAll('[data-guarded]').forEach(guardUnsaved);
 document.querySelectorAll('[data-address]').forEach(keepFromReposting);
-document.querySelectorAll('[data-once]').forEach(submitOnce);
 document.querySelectorAll('[data-back]').forEach(offerWayBack);
 document.querySelectorAll('[role="search"]').forEach(suggestWhileTyping);
 document.querySelectorAll('[data-waiting]').forEach(awaitApproval);
 keepWithoutLeaving();
+submitOnce();
 
 // The history and the arrows belong to the site around a frame.
 if (!IS_EMBEDDED) listenToRemote();

@@ -2,6 +2,8 @@
 
 import { need } from './dom.js';
 
+const BUSY_MS_MAX = 20_000;
+
 /** @param {Element} menu */
 export function closeWhenLeft(menu) {
   /** @param {Event} event */
@@ -108,20 +110,21 @@ export function keepFromReposting(element) {
   history.replaceState(null, '', element.getAttribute('data-address'));
 }
 
-/**
- * Keeps a double click from sending a form twice.
- *
- * @param {Element} form
- */
-export function submitOnce(form) {
-  let isSent = false;
-  form.addEventListener('submit', (event) => {
-    if (isSent) event.preventDefault();
-    isSent = true;
+/** Keeps a second click from posting a form again while its answer is on the way. */
+export function submitOnce() {
+  /** @param {Element} form */
+  const release = (form) => form.removeAttribute('aria-busy');
+
+  // The window hears of a form last, after the scripts that send it themselves.
+  window.addEventListener('submit', (event) => {
+    const form = event.target;
+    if (!(form instanceof HTMLFormElement) || form.getAttribute('method') !== 'post') return;
+    if (event.defaultPrevented) return;
+    if (form.hasAttribute('aria-busy')) return event.preventDefault();
+
+    // The page stays if somebody stops the request, and nothing tells of that.
     form.setAttribute('aria-busy', 'true');
+    setTimeout(() => release(form), BUSY_MS_MAX);
   });
-  window.addEventListener('pageshow', () => {
-    isSent = false;
-    form.removeAttribute('aria-busy');
-  });
+  window.addEventListener('pageshow', () => document.querySelectorAll('form').forEach(release));
 }

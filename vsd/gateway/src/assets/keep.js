@@ -7,6 +7,7 @@ async function toggle(event) {
   const form = event.target;
   if (!(form instanceof HTMLFormElement) || !form.dataset.playlist) return;
   event.preventDefault();
+  if (form.hasAttribute('aria-busy')) return;
 
   const button = need('button', HTMLButtonElement, form);
   const video = need('[name=video]', HTMLInputElement, form).value;
@@ -16,7 +17,11 @@ async function toggle(event) {
     ? fetch(videos, { method: 'POST', body: JSON.stringify({ videos: [video] }) })
     : fetch(`${videos}/${video}`, { method: 'DELETE' });
 
-  if (await request.then((answer) => answer.ok).catch(() => false)) {
+  form.setAttribute('aria-busy', 'true');
+  const isDone = await request.then((answer) => answer.ok).catch(() => false);
+  form.removeAttribute('aria-busy');
+
+  if (isDone) {
     button.value = isAdded ? 'remove' : 'add';
     button.setAttribute('aria-pressed', String(isAdded));
   } else {

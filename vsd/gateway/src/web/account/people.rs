@@ -249,7 +249,8 @@ async fn invite(
     let base = gateway.access.invitation_base(call, name)?;
     let content = html! {
         (note)
-        p {
+        // Posting the form again would revoke the link that is shown here.
+        p data-address="/people" {
             "Give this link only to " (name) ", who can use it to log in and choose a password. "
             "It works once and expires in " (span(INVITATION_LIFETIME)) "."
         }

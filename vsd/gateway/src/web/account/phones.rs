@@ -10,7 +10,7 @@ use axum::{
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use vs_core::text::counted;
+use vs_core::text::{counted, fold};
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsd_base::{call::Call, http::problem::Reply, system::wall_ms};
@@ -70,7 +70,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
             form method="post" action="/phones/revoke" { ul.lines { @for phone in &phones { (line_of(phone)) } } }
         }
         h2 { "Add a phone" }
-        form.fields method="post" data-once {
+        form.fields method="post" {
             label { "Phone name" input name="name" required maxlength=(PHONE_NAME_CHARS_MAX); }
             fieldset.audience {
                 legend { "Who sees its videos" }
@@ -163,6 +163,23 @@ pub(crate) async fn add(
                 consequence: &format!(
                     "it uploads to {folder}, where each video is immediately visible to {}",
                     phone.seen_by
+                ),
+                yes: "Create password",
+                back: "/phones",
+            };
+            return Ok(question.ask(&call, &PhoneForm { confirmed: true, ..form }));
+        }
+
+        let known = gateway.access.list_phones(&call.caller).await?.items;
+        let is_same =
+            |old: &&v1::Phone| old.account == phone.account && fold(&old.name) == fold(&phone.name);
+        if let Some(old) = known.iter().find(is_same).filter(|old| old.folder != phone.folder) {
+            let [from, to] = [&old.folder, &phone.folder].map(|tag| FolderPath::of_tag(tag));
+            let question = Question {
+                title: "Change where this phone uploads?",
+                consequence: &format!(
+                    "it has uploaded to {from} so far, and will upload to {to}. To keep its folder, go back and choose \
+                     “Same as before”"
                 ),
                 yes: "Create password",
                 back: "/phones",

@@ -243,7 +243,7 @@ fn show(gateway: &Gateway, call: &Call, channel: &v1::Channel, key: Option<Secre
 
 fn schedule_form(action: &str, zone: &TimeZone) -> Markup {
     html! {
-        form.fields method="post" action=(action) data-once {
+        form.fields method="post" action=(action) {
             h2 { "Schedule a stream" }
             label { "Title" input name="title" required; }
             (fields::start(zone, true))

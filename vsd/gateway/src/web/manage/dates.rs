@@ -91,7 +91,7 @@ pub(crate) async fn change(
 fn show(call: &Call, form: &DatesForm, note: Markup) -> Response {
     let content = html! {
         (note)
-        form.fields method="post" action="/selection/dates" data-once {
+        form.fields method="post" action="/selection/dates" {
             @for video in &form.video { input type="hidden" name="video" value=(video); }
             input type="hidden" name="back" value=(form.back);
             @for (correction, name, label) in CORRECTIONS {

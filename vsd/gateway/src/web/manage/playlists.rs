@@ -129,7 +129,7 @@ async fn read(
 
 fn new_playlist_form(call: &Call, videos: &[String]) -> Markup {
     html! {
-        form.fields method="post" action="/playlist" data-once {
+        form.fields method="post" action="/playlist" {
             @for video in videos { input type="hidden" name="video" value=(video); }
             label { "Playlist name" input name="name" required maxlength=(PLAYLIST_NAME_CHARS_MAX); }
             @if call.caller.account().is_some() {

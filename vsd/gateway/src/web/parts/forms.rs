@@ -73,7 +73,7 @@ impl<'a> Question<'a> {
     pub(crate) fn ask(&self, call: &Call, confirmed: &impl Serialize) -> Response {
         let content = html! {
             p.sentence { (self.consequence) "." }
-            form method="post" data-once { (hidden_fields(confirmed)) (buttons(self.yes, self.back)) }
+            form method="post" { (hidden_fields(confirmed)) (buttons(self.yes, self.back)) }
         };
         Frame::titled(self.title).narrow(call, content)
     }
