@@ -68,6 +68,20 @@ impl Library {
         Ok(effect)
     }
 
+    /// Whether renaming a folder or setting its viewers would concern any video, if the caller did it.
+    #[boxed]
+    pub async fn may_change_folder(
+        &self,
+        caller: &Caller,
+        folder: &FolderPath,
+    ) -> Result<bool, Failure> {
+        let (state, catalog) = self.meta.catalog().await?;
+        let Some(owner) = rule_owner(&state.view(), caller, folder)? else { return Ok(true) };
+
+        let mut videos = catalog.videos().map(|video| video.placed());
+        Ok(videos.any(|video| video.access.owner == Some(owner) && folder.contains(video.folder)))
+    }
+
     /// The viewers that [`Self::set_folder_viewers`] would replace for this caller.
     #[boxed]
     pub async fn own_viewers(

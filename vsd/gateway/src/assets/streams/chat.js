@@ -23,6 +23,7 @@ import { VIEWER } from './status.js';
 
 /** The maximum number of messages shown on each side of the playback position. */
 const SHOWN_MAX = 150;
+const TURNED_OFF = 'The owner has turned messages off for you.';
 /** The key in the storage of the browser for the name that a guest has written under last. */
 const GUEST_NAME = 'guest-name';
 
@@ -50,6 +51,7 @@ export class Chat {
   #deleted = 0;
   #mayModerate = false;
   #rules = '';
+  #wasOpen = false;
   #reading = Promise.resolve();
 
   #panel = need('#chat', HTMLElement);
@@ -126,7 +128,11 @@ export class Chat {
     this.#rules = rules;
     this.#mayModerate = may_moderate;
 
-    this.#panel.hidden = !may_write && !may_moderate;
+    // A box that somebody has seen does not vanish without a word.
+    const isClosed = !may_write && !may_moderate;
+    this.#panel.hidden = isClosed && !this.#wasOpen;
+    this.#wasOpen ||= !isClosed;
+    need('#refusal', HTMLElement).textContent = isClosed ? TURNED_OFF : '';
     this.#form.hidden = !may_write;
     this.#mode.value = mode;
     document.querySelector('#guests-read')?.toggleAttribute('hidden', mode !== 'everyone');

@@ -143,13 +143,16 @@ impl List<'_> {
             with_query(&self.path, &[("name", &place.name), ("from", &from.to_string())])
         };
         let cards = Cards::new(call, purpose);
+        let may_upload = !folder.is_top() && call.caller.has(Scope::Upload);
+        let may_edit =
+            may_upload && gateway.library().may_change_folder(&call.caller, &folder).await?;
 
         let content = html! {
             @if !folder.is_top() { (way_to(&folder)) }
             .heading {
                 h1 dir="auto" { (title) }
                 @if shelf == Shelf::Folder { (play_all_button(call, &listed, false)) }
-                @if !folder.is_top() && call.caller.has(Scope::Upload) { (folder_buttons(&folder)) }
+                @if may_upload { (folder_buttons(&folder, may_edit)) }
                 @if listed.videos().next().is_some() { (selection_bar(call, &url(place.from), false)) }
             }
             (seen_by::placements(&audiences))
@@ -180,10 +183,11 @@ fn way_to(folder: &FolderPath) -> Markup {
     }
 }
 
-fn folder_buttons(folder: &FolderPath) -> Markup {
+fn folder_buttons(folder: &FolderPath, may_edit: bool) -> Markup {
+    let url = |path| with_query(path, &[("folder", folder.as_str())]);
     html! {
-        @for (label, path) in [("Share", "/share"), ("Edit", "/edit"), ("Add", "/upload")] {
-            a.button href=(with_query(path, &[("folder", folder.as_str())])) { (label) }
-        }
+        a.button href=(url("/share")) { "Share" }
+        @if may_edit { a.button href=(url("/edit")) { "Edit" } }
+        a.button href=(url("/upload")) { "Add" }
     }
 }
