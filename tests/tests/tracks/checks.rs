@@ -8,6 +8,7 @@ use vs_core::media::boxes::{find, find_in_visual_entry};
 use vs_tests::{
     Node,
     line::{must, text, vsctl},
+    media::ffmpeg::frame_times,
     program::{bare, run},
     random::Rng,
     repo, sha256_of,
@@ -30,6 +31,7 @@ const RECORDING: &str = "-f lavfi -i testsrc2=s=96x64:r=30:d=8,format=yuv420p,\
 /// Frames are compared as 4 by 4 shades of grey, and audio at this rate.
 const FRAME_BYTES: usize = 16;
 const SAMPLES_PER_MS: usize = 8;
+const FLV_HEADER_BYTES: usize = 13;
 /// Where `tests/fixtures/make-unchecked-tracks.sh` has run its node.
 const FIXTURE_ADDR: &str = "127.94.17.10:17942";
 
@@ -258,11 +260,10 @@ fn other_containers_and_codecs_are_checked_too() {
     let library = &studio.library;
 
     // Each part of an FLV begins with its configuration, so a recorder's file may have several.
-    let flv_header_bytes = 13;
     library.ffmpeg("-i first.mp4 -c copy", "first.flv");
     for (name, source) in [("repeated.flv", "first.mp4"), ("changed.flv", "second.mp4")] {
         library.ffmpeg(&format!("-i {source} -c copy -output_ts_offset 8.07"), "part.flv");
-        let part = library.read("part.flv").split_off(flv_header_bytes);
+        let part = library.read("part.flv").split_off(FLV_HEADER_BYTES);
         library.write(name, [library.read("first.flv"), part].concat());
     }
     library.upload(&["repeated.flv", "changed.flv"]);
@@ -280,9 +281,24 @@ fn other_containers_and_codecs_are_checked_too() {
     library.ffmpeg(&format!("{PICTURE} {H264}"), "steady.mkv");
     library.ffmpeg("-i steady.mkv -c copy -bsf:v setts=ts=floor(N/2)*400", "doubled.mkv");
     library.upload(&["doubled.mkv"]).says(&["some of its frames have the same time"]);
-    let times =
-        vs_tests::media::ffmpeg::frame_times(&library.tools().download_track("doubled", "v0"));
-    assert!(times.len() == 10 && times.is_sorted_by(|a, b| b - a > 0.3), "{times:?}");
+    let times = frame_times(&library.tools().download_track("doubled", "v0"));
+    assert!(times.len() == 20 && times.is_sorted_by(|a, b| b - a > 0.05), "{times:?}");
+}
+
+#[test]
+fn a_recording_whose_clock_starts_again_keeps_all_its_frames_and_its_audio() {
+    let library = Library::start();
+    library.ffmpeg(&format!("{PICTURE} {TONE} {H264} -c:a aac"), "part.flv");
+    let part = library.read("part.flv");
+    library.write("twice.flv", [&part, &part[FLV_HEADER_BYTES..]].concat());
+
+    library.upload(&["twice.flv"]);
+
+    let times = |track| frame_times(&library.tools().download_track("twice", track));
+    assert_eq!(times("v0").len(), 40);
+    for track in ["v0", "a0"] {
+        assert!(times(track).last().is_some_and(|end| (7.7..8.3).contains(end)), "{track}");
+    }
 }
 
 #[test]

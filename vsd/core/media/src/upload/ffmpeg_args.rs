@@ -26,8 +26,6 @@ const MUXER: &str = "-strict experimental -movflags \
 
 /// Stretches audio by up to a tenth once it is 20 ms from its times, and fills gaps of more than 100 ms with silence.
 const FOLLOW_TIMES: &str = "aresample=async=4800:min_comp=0.02:min_hard_comp=0.1";
-/// Drops each frame that is not later than the one before.
-const DROP_REPEATED_TIMES: &str = r"select=not(lte(t\,prev_selected_t))";
 /// Carries closed captions. It has no deinterlacer, because those of ffmpeg 6.1 and later drop captions of soft pulldown.
 const CAPTION_CARRIER: &str = "-vf scale=16:16";
 
@@ -165,7 +163,7 @@ fn picture_args(plan: &TrackPlan) -> String {
     match plan.purpose {
         Purpose::Captions => return CAPTION_CARRIER.to_owned(),
         Purpose::Correction(Mismatch::RepeatedTimes) => {
-            filters.push(DROP_REPEATED_TIMES.to_owned())
+            filters.push(format!("setpts={}", steady_clock(&frame_seconds(plan))))
         }
         Purpose::Correction(Mismatch::MissingOffsets) => filters.push(undo_decoder_delay(plan)),
         _ => {}
@@ -184,11 +182,29 @@ fn picture_args(plan: &TrackPlan) -> String {
     format!("-vf {},{} {BT709_TAGS}", filters.join(","), recolouring.filter())
 }
 
+/// The mean duration of a picture, as an expression of ffmpeg.
+fn frame_seconds(plan: &TrackPlan) -> String {
+    let fps_milli = if plan.track.fps_milli == 0 { 25_000 } else { plan.track.fps_milli };
+    format!("1000/{fps_milli}")
+}
+
+/// The expression for `setpts` or `asetpts` that makes times rise and keeps every frame. `frame` is the duration of one.
+///
+/// Register 0 has what is added to the times since the clock last started again, and register 1 the last time that was trusted.
+fn steady_clock(frame: &str) -> String {
+    // A jump ahead is believed only once a second frame confirms it.
+    let is_outlier = format!("gt(T-ld(1),max(1,10*{frame}))*eq(PREV_INT,ld(1))");
+    let follow_restart = format!("if(lt(T,ld(1)-0.5),st(0,PREV_OUTT+{frame}-T))");
+    let trusted = format!("{follow_restart};max(st(1,T)+ld(0),PREV_OUTT+{frame}/2)");
+
+    let seconds = format!("if(N,if({is_outlier},PREV_OUTT+{frame},{trusted}),st(1,T))");
+    format!("{seconds}/TB").replace(',', r"\,").replace(';', r"\;")
+}
+
 /// The filter that times frames which have no presentation times. ffmpeg gives each the time of the packet that made the
 /// decoder release it, which is late by the frames that it holds back, and gives those at the end one time.
 fn undo_decoder_delay(plan: &TrackPlan) -> String {
-    let fps_milli = if plan.track.fps_milli == 0 { 25_000 } else { plan.track.fps_milli };
-    let frame = format!("1000/{fps_milli}/TB");
+    let frame = format!("{}/TB", frame_seconds(plan));
     let time = format!("PTS-{}*{frame}", plan.coding.reordered_frames);
 
     let later = format!(r"if(gt({time}\,PREV_OUTPTS+{frame}/2)\,{time}\,PREV_OUTPTS+{frame})");
@@ -198,7 +214,9 @@ fn undo_decoder_delay(plan: &TrackPlan) -> String {
 /// The arguments that select the stream of a track, and mix its channels.
 fn map_args(TrackPlan { stream, mode, track, mix, purpose, .. }: &TrackPlan) -> String {
     let filter = match purpose {
-        Purpose::Correction(_) => format!("{},{FOLLOW_TIMES}", mix.filter()),
+        Purpose::Correction(_) => {
+            format!("{},asetpts={},{FOLLOW_TIMES}", mix.filter(), steady_clock("NB_SAMPLES/SR"))
+        }
         _ => mix.filter(),
     };
 

@@ -14,6 +14,8 @@ use crate::codec::{
 const RECENT_FRAMES: usize = 32;
 /// ffmpeg separates equal times by one tick.
 const SAME_TIME_TICKS: u64 = 1;
+/// Nobody sees a single repeated time, and it is not worth the quality that transcoding costs.
+const RECENT_REPEATS_MAX: u32 = 2;
 /// In a damaged recording, a single picture can seem to be out of order.
 const MISPLACED_IN_A_ROW_MAX: u32 = 2;
 
@@ -23,6 +25,8 @@ pub(super) struct FrameTimes {
     is_vp9: bool,
     orders: Option<OrderReader>,
     recent_times: VecDeque<i64>,
+    /// A bit for each recent frame, which is set if its time was taken.
+    recent_repeats: u32,
     previous: Option<(i64, PictureOrder)>,
     /// How many of the last reordered pictures had the time of their decoding.
     misplaced_in_a_row: u32,
@@ -37,6 +41,7 @@ impl FrameTimes {
             is_vp9: codec == "vp9",
             orders: reader(VideoCodec::H264, b"avcC").or_else(|| reader(VideoCodec::Hevc, b"hvcC")),
             recent_times: VecDeque::new(),
+            recent_repeats: 0,
             previous: None,
             misplaced_in_a_row: 0,
         }
@@ -53,7 +58,10 @@ impl FrameTimes {
             return Ok(());
         }
 
-        if self.recent_times.iter().any(|recent| recent.abs_diff(time) <= SAME_TIME_TICKS) {
+        let is_repeat =
+            self.recent_times.iter().any(|recent| recent.abs_diff(time) <= SAME_TIME_TICKS);
+        self.recent_repeats = self.recent_repeats << 1 | u32::from(is_repeat);
+        if self.recent_repeats.count_ones() > RECENT_REPEATS_MAX {
             return Err(Mismatch::RepeatedTimes);
         }
         self.recent_times.push_front(time);
@@ -104,17 +112,26 @@ mod tests {
         frames.iter().try_for_each(|(time, frame)| times.push(*time, frame))
     }
 
-    #[test]
-    fn no_two_pictures_share_a_time() {
-        let shown_at = |times: [i64; 4]| check(&times.map(|time| (time, SHOWN_VP9)));
+    fn check_shown(times: impl IntoIterator<Item = i64>) -> Result<(), Mismatch> {
+        check(&Vec::from_iter(times.into_iter().map(|time| (time, SHOWN_VP9))))
+    }
 
-        assert_eq!(shown_at([0, 1_500, 500, 1_000]), Ok(()));
-        assert_eq!(shown_at([0, 1_500, 500, 1_500]), Err(Mismatch::RepeatedTimes));
-        assert_eq!(shown_at([0, 500, 501, 1_000]), Err(Mismatch::RepeatedTimes));
+    #[test]
+    fn pictures_that_share_their_times_fail() {
+        assert_eq!(check_shown([0, 1_500, 500, 1_000, 3_000, 2_000]), Ok(()));
+        assert_eq!(check_shown([0, 0, 1_000, 1_000, 2_000, 2_000]), Err(Mismatch::RepeatedTimes));
+        assert_eq!(check_shown([0, 500, 501, 502, 503]), Err(Mismatch::RepeatedTimes));
+    }
+
+    #[test]
+    fn a_repeat_now_and_then_is_no_reason_to_transcode() {
+        let times = (0..1_000).map(|nth| 500 * (nth - i64::from(nth % 100 == 99)));
+        assert_eq!(check_shown(times), Ok(()));
     }
 
     #[test]
     fn a_hidden_frame_of_vp9_needs_no_time_of_its_own() {
-        assert_eq!(check(&[(0, SHOWN_VP9), (500, HIDDEN_VP9), (501, SHOWN_VP9)]), Ok(()));
+        let pairs = (0..10).flat_map(|nth| [(500 * nth, HIDDEN_VP9), (500 * nth + 1, SHOWN_VP9)]);
+        assert_eq!(check(&Vec::from_iter(pairs)), Ok(()));
     }
 }
