@@ -302,6 +302,19 @@ fn a_recording_whose_clock_starts_again_keeps_all_its_frames_and_its_audio() {
 }
 
 #[test]
+fn audio_that_its_encoder_resamples_passes() {
+    let library = Library::start();
+    library.ffmpeg(
+        &format!("{PICTURE} -f lavfi -i sine=d=4:r=192000 {H264} -c:a pcm_s16le"),
+        "disc.mkv",
+    );
+
+    library.upload(&["--keep-original=false", "disc.mkv"]);
+
+    assert_eq!(library.tools().show("disc")["source"]["streams"][1]["note"], "transcoded to aac");
+}
+
+#[test]
 fn the_default_video_track_plays() {
     let library = Library::start();
     let stills = "-f lavfi -i testsrc2=s=128x72:r=1:d=3";

@@ -30,7 +30,7 @@ pub(crate) struct PictureOrder {
 impl PictureOrder {
     /// Whether it is shown before a picture that was decoded shortly before it.
     pub(crate) fn precedes(self, other: Self) -> bool {
-        let sign = 1 << (self.bits - 1);
+        let sign = 1 << self.bits >> 1;
         self.count.wrapping_sub(other.count) & sign != 0
     }
 }
@@ -39,6 +39,7 @@ impl PictureOrder {
 #[derive(Clone, Copy, Debug)]
 struct SequenceSet {
     frame_number_bits: u32,
+    /// It is 0 if the slices have no order count.
     order_bits: u32,
     may_have_fields: bool,
 }
@@ -69,7 +70,7 @@ impl OrderReader {
         Some(reader)
     }
 
-    /// Returns the order of a frame's first slice, unless that is damaged or the stream does not count its pictures.
+    /// Returns the order of a frame's first slice, unless that is damaged.
     pub(crate) fn read(&mut self, frame: &[u8]) -> Option<PictureOrder> {
         for unit in split_at_lengths(frame) {
             let start = &unit[..unit.len().min(SLICE_HEADER_BYTES)];
@@ -92,11 +93,11 @@ impl OrderReader {
         match (self.codec, h264_type(unit), hevc_type(unit)) {
             (VideoCodec::H264, nal::H264_SPS, _) => {
                 let picture = read_h264(&mut Bits::new(&payload(1)?))?;
-                let set = picture.order_bits.map(|order_bits| SequenceSet {
+                let set = SequenceSet {
                     frame_number_bits: picture.frame_number_bits,
-                    order_bits,
+                    order_bits: picture.order_bits.unwrap_or(0),
                     may_have_fields: picture.is_interlaced,
-                });
+                };
                 self.replace_sequence(picture.id, set)
             }
             (VideoCodec::Hevc, _, nal::HEVC_SPS) => {
@@ -107,7 +108,7 @@ impl OrderReader {
 
                 let order_bits = bits.golomb()?.checked_add(4)?;
                 let set = SequenceSet { frame_number_bits: 0, order_bits, may_have_fields: false };
-                self.replace_sequence(picture.id, Some(set))
+                self.replace_sequence(picture.id, set)
             }
             (VideoCodec::H264, nal::H264_PPS, _) => self.read_picture_set(&payload(1)?),
             (VideoCodec::Hevc, _, nal::HEVC_PPS) => self.read_picture_set(&payload(2)?),
@@ -115,12 +116,13 @@ impl OrderReader {
         }
     }
 
-    fn replace_sequence(&mut self, id: u32, set: Option<SequenceSet>) -> Option<()> {
+    fn replace_sequence(&mut self, id: u32, set: SequenceSet) -> Option<()> {
         let id = u8::try_from(id).ok()?;
-        match set.filter(|set| set.order_bits.max(set.frame_number_bits) <= COUNT_BITS_MAX) {
-            Some(set) => self.sequences.insert(id, set),
-            None => self.sequences.remove(&id),
-        };
+        if set.order_bits.max(set.frame_number_bits) <= COUNT_BITS_MAX {
+            self.sequences.insert(id, set);
+        } else {
+            self.sequences.remove(&id);
+        }
         Some(())
     }
 

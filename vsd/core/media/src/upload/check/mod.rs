@@ -6,7 +6,7 @@
 //! | [`track`] | the fragments of the track, whoever has made them | times that do not fit the frames or the samples |
 //!
 //! Listing the packets of every file beside its pass was rejected: ffmpeg computes a checksum of each packet that it lists,
-//! and only MP4 and FLV can have what the list would show.
+//! and it reports these two faults only for MP4 and FLV.
 
 mod audio_length;
 mod frame_times;

@@ -1,7 +1,7 @@
 //! Finds what a copy of a stream would lose without a trace: a later configuration of its codec, and the marks of packets that
 //! an edit hides.
 //!
-//! The index of an MP4 says which streams may have those, so ffmpeg lists the packets of few files.
+//! The index of an MP4 says whether it may have those, so ffmpeg lists the packets of few files.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,6 +16,7 @@ use crate::upload::{
     ffmpeg_args::Excerpt,
     host::{MediaHost, find_moov},
     lines::Lines,
+    remux::index::is_video_or_audio,
     track_plan::MediaPlan,
     trim::frame_list::ListedFrame,
 };
@@ -59,19 +60,20 @@ impl Suspects {
         Ok(Self::in_index(&moov, streams))
     }
 
-    /// A stream whose `trak` cannot be read is a suspect, too.
+    /// One track makes all streams suspects, because cover art can shift the numbers that ffmpeg gives them. So does an index
+    /// that cannot be read.
     fn in_index(moov: &[u8], streams: &[usize]) -> Self {
-        let trak_of = |stream| boxes(moov).filter(|(kind, _)| kind == b"trak").nth(stream);
-        let with_several = |count: fn(&[u8]) -> Option<usize>| {
-            let is_suspect = |stream: &usize| {
-                trak_of(*stream).and_then(|(_, trak)| count(trak)).is_none_or(|count| count > 1)
-            };
-            streams.iter().copied().filter(is_suspect).collect()
-        };
+        let is_played = |trak: &&[u8]| is_video_or_audio(trak).unwrap_or(true);
+        let traks = boxes(moov).filter(|(kind, _)| kind == b"trak").map(|(_, trak)| trak);
+        let traks = Vec::from_iter(traks.filter(is_played));
 
+        let if_any_has_several = |count: fn(&[u8]) -> Option<usize>| {
+            let all_have_one = traks.iter().all(|trak| count(trak).is_some_and(|count| count <= 1));
+            if all_have_one && !traks.is_empty() { Vec::new() } else { streams.to_vec() }
+        };
         Self {
-            with_several_configs: with_several(count_sample_entries),
-            with_several_edits: with_several(count_edits),
+            with_several_configs: if_any_has_several(count_sample_entries),
+            with_several_edits: if_any_has_several(count_edits),
         }
     }
 
@@ -209,13 +211,17 @@ mod tests {
     }
 
     #[test]
-    fn the_index_names_the_suspects_and_a_stream_that_it_misses_is_one() {
-        let moov = [trak(1, &[-1, 1_024]), trak(2, &[0]), trak(1, &[0, -1, 9_000])].concat();
+    fn the_index_says_what_has_to_be_listed() {
+        let listings = |second: Vec<u8>| {
+            let suspects = Suspects::in_index(&[trak(1, &[-1, 1_024]), second].concat(), &[0, 1]);
+            [suspects.with_several_configs, suspects.with_several_edits]
+                .map(|streams| streams.len())
+        };
 
-        let suspects = Suspects::in_index(&moov, &[0, 1, 2, 3]);
-
-        assert_eq!(suspects.with_several_configs, [1, 3]);
-        assert_eq!(suspects.with_several_edits, [2, 3]);
+        assert_eq!(listings(trak(1, &[0])), [0, 0]);
+        assert_eq!(listings(trak(2, &[0])), [2, 0]);
+        assert_eq!(listings(trak(1, &[0, -1, 9_000])), [0, 2]);
+        assert_eq!(Suspects::in_index(b"", &[0]).streams(), [0].into());
     }
 
     #[test]

@@ -26,8 +26,12 @@ enum Rule {
 impl TrackCheck {
     /// Returns `None` for a track that has no frames. `header` is that of `init`.
     pub(crate) fn new(track: &Track, init: &[u8], header: &Header) -> Option<Self> {
+        // An encoder may choose another rate than that of the source, and its track then counts in those samples.
+        let is_transcoded = track.transcoded_from.is_some();
+        let sample_rate = if is_transcoded { header.timescale } else { track.sample_rate };
+
         let rule = match track.kind {
-            TrackKind::Audio => Rule::Audio(AudioLength::new(&track.codec, track.sample_rate)?),
+            TrackKind::Audio => Rule::Audio(AudioLength::new(&track.codec, sample_rate)?),
             TrackKind::Video => Rule::Video(FrameTimes::new(&track.codec, init)),
             _ => return None,
         };

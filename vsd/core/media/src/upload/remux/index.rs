@@ -39,7 +39,7 @@ pub fn list_samples(moov: &[u8]) -> Result<SampleTable, Unusual> {
     Ok(table)
 }
 
-fn is_video_or_audio(trak: &[u8]) -> Result<bool, Unusual> {
+pub(crate) fn is_video_or_audio(trak: &[u8]) -> Result<bool, Unusual> {
     const HANDLER: std::ops::Range<usize> = 8..12;
     let hdlr = child(child(trak, b"mdia")?, b"hdlr")?;
     Ok(matches!(hdlr.get(HANDLER), Some(b"vide" | b"soun")))
