@@ -315,6 +315,20 @@ fn audio_that_its_encoder_resamples_passes() {
 }
 
 #[test]
+fn a_gap_that_cannot_be_filled_gets_a_warning() {
+    // ffmpeg builds its filters anew when the channels change, and they forget the time.
+    let library = Library::start();
+    library.ffmpeg(&format!("{PICTURE} {TONE} {H264} -c:a ac3 -ac 2"), "stereo.ts");
+    library.ffmpeg(
+        &format!("{PICTURE} {TONE} {H264} -c:a ac3 -ac 6 -output_ts_offset 5"),
+        "surround.ts",
+    );
+    library.write("break.ts", [library.read("stereo.ts"), library.read("surround.ts")].concat());
+
+    library.upload(&["break.ts"]).says(&["browsers may play it out of sync"]);
+}
+
+#[test]
 fn the_default_video_track_plays() {
     let library = Library::start();
     let stills = "-f lavfi -i testsrc2=s=128x72:r=1:d=3";

@@ -24,7 +24,7 @@ use super::{
     host::{MediaHost, ProcessError, ProcessingStage, UploadEvent, unless_cancelled},
     pass::{FinishedTrack, PassError, PassOutcome, TrackMaker, run_pass},
     remux::timeline::may_be_ordinary,
-    track_plan::{MediaPlan, TrackPlan},
+    track_plan::{MediaPlan, OUT_OF_SYNC, TrackPlan},
     unplayable::Unplayable,
     writer::TrackWriter,
 };
@@ -408,6 +408,10 @@ impl Conversion {
         let mut plan = self.media.clone();
         for (track, why) in &self.lost {
             plan.leave_out(track.stream, why);
+        }
+
+        for made in self.made.iter().filter(|made| made.is_out_of_sync) {
+            plan.set_note(made.stream, OUT_OF_SYNC);
         }
 
         if self.has_main_track() {

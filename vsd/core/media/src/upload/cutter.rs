@@ -16,7 +16,7 @@ use vsd_core_state::meta::table::Mismatch;
 use super::{
     check::track::TrackCheck,
     segment::{MediaSegment, SEGMENT_BYTES_MAX, Segmenter},
-    track_plan::{ADTS, ConversionMode, MediaPlan, TrackPlan},
+    track_plan::{ADTS, ConversionMode, MediaPlan, Purpose, TrackPlan},
     trim::joiner::Joiner,
 };
 use crate::{
@@ -263,9 +263,18 @@ impl<'a> Cutter<'a> {
         Ok(())
     }
 
+    pub(crate) fn mismatch(&self) -> Option<Mismatch> {
+        self.check.as_ref()?.mismatch
+    }
+
+    /// Fails if the check has, unless the track is a correction already. Nothing better could follow that.
     fn require_match(&self) -> Result<(), TrackError> {
-        let mismatch = self.check.as_ref().and_then(|check| check.mismatch);
-        mismatch.map_or(Ok(()), |mismatch| Err(TrackError::Mismatch(mismatch)))
+        match self.mismatch() {
+            Some(mismatch) if self.plan.purpose == Purpose::Playback => {
+                Err(TrackError::Mismatch(mismatch))
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Players of fragmented files show frames that an edit list hides. So there may be none,

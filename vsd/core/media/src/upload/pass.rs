@@ -42,6 +42,8 @@ pub(crate) struct FinishedTrack {
     /// The fragments of each segment.
     pub(crate) index: Vec<Vec<FragmentRef>>,
     pub(crate) has_captions: bool,
+    /// Whether it is audio that fails its check even though it was corrected.
+    pub(crate) is_out_of_sync: bool,
 }
 
 /// The tracks that a pass has made, and those that failed.
@@ -150,6 +152,7 @@ pub(crate) async fn run_pass<W: MediaHost>(
             .cutter
             .as_ref()
             .is_ok_and(|cutter| cutter.captions.has_found_text),
+        is_out_of_sync: outputs[at].cutter.as_ref().is_ok_and(|cutter| cutter.mismatch().is_some()),
     };
     let made = written.into_iter().map(made).collect();
     let failed = tracks

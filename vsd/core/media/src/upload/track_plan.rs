@@ -47,6 +47,8 @@ const INDEXED: &[&str] = &["mov", "matroska"];
 
 pub(super) const POSTER_NOTE: &str = "the poster";
 pub(crate) const DAMAGED: &str = "the file is damaged or cut off, so parts of it may not play";
+pub(crate) const OUT_OF_SYNC: &str =
+    "the audio has gaps that could not be filled, so browsers may play it out of sync";
 
 /// ffprobe's names for the layouts of one channel that is not in the centre.
 const LEFT_ONLY: &str = "1 channels (FL)";
@@ -231,10 +233,9 @@ impl TrackPlan {
         self.track.kind.is_audio_or_video() && self.mode != ConversionMode::Transcode
     }
 
-    /// Whether its fragments are checked. Transcoded audio keeps the gaps of its stream, unless it is corrected.
+    /// Whether its fragments are checked. Even audio that is transcoded can keep the gaps of its stream.
     pub(crate) fn is_checked(&self) -> bool {
-        let is_audio = self.track.kind == TrackKind::Audio;
-        self.purpose == Purpose::Playback && (self.is_copied() || is_audio)
+        self.is_copied() || self.track.kind == TrackKind::Audio
     }
 
     /// Whether ffmpeg copies it as SubStation Alpha, which our own converter reads.

@@ -17,7 +17,7 @@ use vsd_core_state::meta::{
 
 use super::{
     probe::IMAGE_CODECS,
-    track_plan::{BEYOND_LIMIT, BITMAP_SUBTITLE_CODECS, DAMAGED},
+    track_plan::{BEYOND_LIMIT, BITMAP_SUBTITLE_CODECS, DAMAGED, OUT_OF_SYNC},
 };
 
 const DOLBY_VISION_5: &str = "the video is in Dolby Vision profile 5, which looks green and purple in \
@@ -90,7 +90,7 @@ fn stream_warning(
         _ => true,
     };
     match note.as_deref()? {
-        DAMAGED => Some(DAMAGED.to_owned()),
+        note @ (DAMAGED | OUT_OF_SYNC) => Some(note.to_owned()),
         note => {
             (is_played && stream.is_left_out()).then(|| format!("{kind} stream {at} is {note}"))
         }

@@ -85,5 +85,5 @@ async fn write_pieces<N: NodeHost>(
         }
     });
     let track = new.writer.write(track, segments, |_, _| {}).await?;
-    Ok(FinishedTrack { stream: 0, track, index, has_captions: false })
+    Ok(FinishedTrack { stream: 0, track, index, has_captions: false, is_out_of_sync: false })
 }
