@@ -249,8 +249,7 @@ fn only_the_track_that_fails_is_transcoded_and_the_original_is_kept() {
     let original = library.tools().vsctl(&["download", "drift", "-"]).ok().into_inner().stdout;
     assert_eq!(sha256_of(&original), sha256_of(&library.read("drift.mp4")));
 
-    // The same command again adds no second video.
-    library.upload(&["--keep-original=false", "drift.mp4"]);
+    library.upload(&["--keep-original=false", "drift.mp4"]).says(&["already"]);
     assert_eq!(library.tools().ls(&[]).len(), 2);
 }
 

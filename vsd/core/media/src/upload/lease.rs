@@ -220,6 +220,7 @@ mod tests {
             facts: Default::default(),
             has_added_duplicate: false,
             keeps_unplayable: false,
+            requires_original: false,
             listing: Default::default(),
             tus_metadata: String::new(),
             repair: Default::default(),

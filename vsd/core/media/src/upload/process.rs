@@ -420,7 +420,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         }
         let conversion = history.conversion.get_or_insert_with(|| Conversion::new(plan.clone()));
 
-        let needs_original = self.record.options.keep_original && !self.is_stored();
+        let needs_original = self.record.stores_original() && !self.is_stored();
         let may_derive = history.not_derived.is_none() && history.failures < DERIVING_FAILURES_MAX;
         if needs_original && self.is_deriving_on && may_derive {
             if recipes.is_none() {
@@ -445,14 +445,14 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         if history.not_derived == Some(NotDerived::LittleGain) {
             self.propose(Command::OriginalNotDerivable { asset: self.asset() }).await?;
         }
-        if self.record.options.keep_original {
+        if self.record.stores_original() {
             // They were committed with the original.
             sidecars.clear();
         }
 
         conversion.report_start(&self.writer);
         conversion.run(&self.writer, self.bytes, Until::End).await?;
-        if !self.record.options.keep_original && !conversion.mismatches.is_empty() {
+        if !self.record.stores_original() && !conversion.mismatches.is_empty() {
             return self.require_original().await;
         }
         self.commit_or_reject(conversion, &sidecars).await
@@ -462,8 +462,15 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
     /// tracks.
     async fn require_original(&self) -> Result<(), AttemptError> {
         let upload = self.record.id;
-        self.propose(LibraryCommand::OriginalRequired { upload, ballot: self.ballot() }.into())
-            .await?;
+        let command =
+            Command::from(LibraryCommand::OriginalRequired { upload, ballot: self.ballot() });
+        if self.host.node().local_state().view().refusal_of_version(command.version())?.is_some() {
+            return Err(AttemptError::Rejected(rejected(
+                "a track had to be transcoded, so the original must be kept; upload the file without `--keep-original=false`",
+            )));
+        }
+
+        self.propose(command).await?;
         Err(AttemptError::NewBallot)
     }
 
@@ -667,7 +674,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
 
     /// Whether a file that could not be probed for this reason is stored all the same.
     fn keeps_unprobed(&self, why: &Unplayable) -> bool {
-        let can_keep = self.record.options.keep_original && self.record.repair.target.is_none();
+        let can_keep = self.record.stores_original() && self.record.repair.target.is_none();
         let is_blameless = why.cause == UnplayableCause::Killed;
         self.record.keeps_unplayable || (is_blameless && can_keep)
     }
@@ -730,7 +737,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
 
         // Nothing can be played. The upload ends with only its original, or fails without one.
         let why = conversion.why_lost();
-        if self.record.options.keep_original {
+        if self.record.stores_original() {
             self.commit(Vec::new(), &[], Some(source), Some(why)).await
         } else {
             Err(AttemptError::Rejected(rejected_as(why)))

@@ -66,9 +66,9 @@ pub fn correction_notices(asset: &AssetRecord) -> Vec<String> {
 /// A sentence for each stored track that has failed the background check.
 fn mismatch_warnings(asset: &AssetRecord) -> impl Iterator<Item = String> {
     let remedy = if asset.original().is_some() {
-        "it is made again from the original once the disks have room, or by `vsctl video reprocess`"
+        "`vsctl video reprocess` makes it again from the original"
     } else {
-        "the original was not kept, so upload the file again, and remove this video"
+        "the original was not kept, so upload the file again without `--keep-original=false`, which makes a second video"
     };
 
     asset.tracks.iter().filter_map(move |track| {

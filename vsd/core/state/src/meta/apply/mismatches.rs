@@ -5,12 +5,9 @@ use vs_core::{
     limit::TRACKS_MAX,
 };
 
-use super::context::{ApplyContext, ApplyError, check_count, reject};
+use super::context::{ApplyContext, ApplyError, check_count};
 use crate::meta::table::{
-    assets::Assets,
-    mismatch::TrackMismatch,
-    rejection::{Reason, Subject},
-    uploads::{UploadPhase, Uploads},
+    assets::Assets, mismatch::TrackMismatch, rejection::Subject, uploads::Uploads,
 };
 
 impl ApplyContext<'_, '_> {
@@ -19,15 +16,8 @@ impl ApplyContext<'_, '_> {
         id: UploadId,
         ballot: Ballot,
     ) -> Result<(), ApplyError> {
-        // The options of a live asset are part of its key among the duplicates, so they change only before that.
-        let (mut upload, mut asset) = self.require_upload_writer(id, ballot)?;
-        if !matches!(upload.phase, UploadPhase::Received { .. }) {
-            return reject(Reason::OriginalNotExpected);
-        }
-
-        upload.options.keep_original = true;
-        asset.options.keep_original = true;
-        self.txn.put::<Assets>(&asset.id, &asset);
+        let (mut upload, _) = self.require_upload_writer(id, ballot)?;
+        upload.requires_original = true;
         self.txn.put::<Uploads>(&id, &upload);
         Ok(())
     }

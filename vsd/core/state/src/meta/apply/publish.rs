@@ -51,9 +51,7 @@ impl ApplyContext<'_, '_> {
         }
         let (mut upload, mut asset) = self.require_upload_writer(id, ballot)?;
         let (sha256, bytes) = match upload.phase {
-            UploadPhase::Received { sha256, bytes } if upload.options.keep_original => {
-                (sha256, bytes)
-            }
+            UploadPhase::Received { sha256, bytes } if upload.stores_original() => (sha256, bytes),
             UploadPhase::Stored { .. } => {
                 return Ok(Response::Listed { video: upload.video, asset: asset.id });
             }
@@ -116,7 +114,7 @@ impl ApplyContext<'_, '_> {
             }
             // Without an original, the asset goes live only now (DUR-1).
             (UploadPhase::Received { sha256, bytes }, Some(source))
-                if !upload.options.keep_original =>
+                if !upload.stores_original() =>
             {
                 let sha256 = *sha256;
                 let bytes = *bytes;
@@ -153,7 +151,7 @@ impl ApplyContext<'_, '_> {
         let Some((rest, played)) = tracks.split_last() else {
             return reject(Reason::TracksMissing);
         };
-        if !upload.options.keep_original || !original.is_derived() {
+        if !upload.stores_original() || !original.is_derived() {
             return reject(Reason::OriginalNotExpected);
         }
 

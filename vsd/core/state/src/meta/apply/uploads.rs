@@ -119,6 +119,7 @@ impl ApplyContext<'_, '_> {
             repair: UploadRepair { target: begin.repairs, ..UploadRepair::default() },
             has_added_duplicate: false,
             keeps_unplayable: begin.keeps_unplayable,
+            requires_original: false,
             listing: self.listing_rules_to_store(&begin.listing)?,
         })
     }

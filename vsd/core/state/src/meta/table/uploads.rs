@@ -263,6 +263,10 @@ pub struct UploadRecord {
     /// Whether a file that ffmpeg cannot read becomes a failed video, and is not rejected.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub keeps_unplayable: bool,
+    /// A track has failed its check, so the original is stored whatever the options say. They stay as they are, so that the
+    /// same upload is a duplicate next time. It needs command version 26.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub requires_original: bool,
     #[serde(default, skip_serializing_if = "ListingRules::is_default")]
     pub listing: ListingRules,
 }
@@ -297,6 +301,11 @@ impl UploadRepair {
 }
 
 impl UploadRecord {
+    #[must_use]
+    pub fn stores_original(&self) -> bool {
+        self.options.keep_original || self.requires_original
+    }
+
     #[must_use]
     pub fn is_over(&self) -> bool {
         matches!(self.phase, UploadPhase::Ended(_))
@@ -399,6 +408,7 @@ mod tests {
         UploadRecord {
             has_added_duplicate: false,
             keeps_unplayable: false,
+            requires_original: false,
             listing: Default::default(),
             facts: Default::default(),
             tus_metadata: text.to_owned(),

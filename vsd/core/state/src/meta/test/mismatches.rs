@@ -37,7 +37,7 @@ fn an_upload_that_was_to_drop_its_original_stores_it_once_that_is_required() {
 
     assert_eq!(code(&meta.store_original(1, asset, Ballot(1), 1)), None);
     assert!(meta.asset(asset).original().is_some());
-    assert!(code(&meta.run(require_original())).is_some(), "the asset is live");
+    assert!(!meta.asset(asset).options.keep_original, "the same upload has to find it");
 }
 
 #[test]
