@@ -92,9 +92,10 @@ impl VideoCopy {
 
 /// A rendition for each of these tracks that has one. It is all that is left of a damaged source.
 fn stand_ins<'a>(manifest: &'a VideoManifest, unsaved: &[String]) -> Vec<&'a Track> {
+    let picture = manifest.tracks.iter().find(|track| track.kind == TrackKind::Video);
     let is_made_of = |track: &Track, name: &str| match Rendition::from_name(&track.name) {
         Some(Rendition::Aac { source }) => source == name,
-        Some(_) => name == "v0",
+        Some(_) => picture.is_some_and(|picture| picture.name == name),
         None => false,
     };
     unsaved

@@ -90,14 +90,20 @@ pub(super) async fn reprocess<N: NodeHost>(
     let original = new.asset.original().ok_or_else(no_original)?;
     new.bytes_total.store(original.bytes, Relaxed);
 
-    let host = originals.open(&new.asset, new.bytes_done.clone()).await?;
-    let writer = TrackWriter::new(&host, new.writer.target.clone(), ReplicaCheck::Sha256);
-
     let scope = match kind {
         JobKind::Probe if new.asset.needs_probe() => Scope::Faulty,
         JobKind::Probe => Scope::Mismatched,
         _ => Scope::All,
     };
+    if scope == Scope::Mismatched && new.asset.tier().is_some() {
+        let what =
+            "the video has moved to a tier, from which only `vsctl video reprocess` reads it";
+        return Err(Failure::new(ErrorCode::MediaRejected, what));
+    }
+
+    let host = originals.open(&new.asset, new.bytes_done.clone()).await?;
+    let writer = TrackWriter::new(&host, new.writer.target.clone(), ReplicaCheck::Sha256);
+
     let revision = Revision { asset: &new.asset, scope };
     let made = new.while_leased(make_tracks(&writer, &revision, original, attempts).boxed()).await;
     if let Some(failure) = host.read_failure() {

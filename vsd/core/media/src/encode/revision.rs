@@ -40,7 +40,7 @@ pub(super) enum Scope {
     All,
     /// The tracks that an earlier release is known to have made wrongly, or not at all.
     Faulty,
-    /// The copied tracks that have failed the background check. Everything else stays as it is.
+    /// The copied tracks that have failed the background check. The others keep their bytes and their details.
     Mismatched,
 }
 

@@ -38,7 +38,7 @@ use super::{
 use crate::upload::{
     check::{source::Suspects, track::TrackCheck},
     excerpt::ExcerptError,
-    host::MediaHost,
+    host::{MediaHost, ProcessError},
     stored_part::StoredPart,
 };
 
@@ -187,7 +187,15 @@ async fn check_streams(
     host: &impl MediaHost,
     asset: &AssetRecord,
 ) -> Result<BTreeMap<Hash, Mismatch>, Failure> {
-    let media = host.probe().await?;
+    let media = match host.probe().await {
+        // Trying again would change nothing, and the video has to be named.
+        Err(ProcessError::Failed(_)) => {
+            let copied = asset.tracks.iter().filter(|track| is_copied(track));
+            return Ok(copied.map(|track| (track.sha256, Mismatch::Unchecked)).collect());
+        }
+        probed => probed?,
+    };
+
     let mut copies = BTreeMap::new();
     for plan in &media.tracks {
         if let Some(track) = asset.track(&plan.track.name).filter(|track| is_copied(track)) {
@@ -197,10 +205,13 @@ async fn check_streams(
 
     let streams = Vec::from_iter(copies.keys().copied());
     let suspects = Suspects::find(host, &media, asset.bytes, &streams).await?;
-    let found = suspects.check(host).await.map_err(|error| match error {
-        ExcerptError::Unfit(why) => invalid(why),
-        ExcerptError::Process(error) => error.into(),
-        ExcerptError::Interrupted(failure) => failure,
-    })?;
+    let found = match suspects.check(host).await {
+        Ok(found) => found,
+        Err(ExcerptError::Unfit(_) | ExcerptError::Process(ProcessError::Failed(_))) => {
+            suspects.unchecked()
+        }
+        Err(ExcerptError::Process(error)) => return Err(error.into()),
+        Err(ExcerptError::Interrupted(failure)) => return Err(failure),
+    };
     Ok(found.into_iter().map(|(stream, mismatch)| (copies[&stream], mismatch)).collect())
 }

@@ -158,7 +158,7 @@ impl Conversion {
             Ok(found) => found,
             Err(error) => {
                 self.reason_to_transcode(error)?;
-                suspects.streams().into_iter().map(|it| (it, Mismatch::Unchecked)).collect()
+                suspects.unchecked()
             }
         };
         self.correct(host, &found);

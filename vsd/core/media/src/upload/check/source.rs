@@ -77,8 +77,10 @@ impl Suspects {
         }
     }
 
-    pub(crate) fn streams(&self) -> BTreeSet<usize> {
-        self.with_several_configs.iter().chain(&self.with_several_edits).copied().collect()
+    /// What counts as found if their packets cannot be listed.
+    pub(crate) fn unchecked(&self) -> BTreeMap<usize, Mismatch> {
+        let streams = self.with_several_configs.iter().chain(&self.with_several_edits);
+        streams.map(|stream| (*stream, Mismatch::Unchecked)).collect()
     }
 
     /// Has ffmpeg list their packets. Returns the streams that a copy would get wrong.
@@ -221,7 +223,7 @@ mod tests {
         assert_eq!(listings(trak(1, &[0])), [0, 0]);
         assert_eq!(listings(trak(2, &[0])), [2, 0]);
         assert_eq!(listings(trak(1, &[0, -1, 9_000])), [0, 2]);
-        assert_eq!(Suspects::in_index(b"", &[0]).streams(), [0].into());
+        assert_eq!(Suspects::in_index(b"", &[0]).unchecked().len(), 1);
     }
 
     #[test]
@@ -257,7 +259,7 @@ mod tests {
             let mut moov = trak(1, &[0, 0]);
             moov.iter_mut().skip(at).zip(noise).for_each(|(byte, noise)| *byte = noise);
 
-            prop_assert!(Suspects::in_index(&moov, &[0]).streams().is_subset(&[0].into()));
+            prop_assert!(Suspects::in_index(&moov, &[0]).unchecked().keys().all(|stream| *stream == 0));
         }
     }
 }

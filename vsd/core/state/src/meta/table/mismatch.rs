@@ -35,7 +35,7 @@ impl Mismatch {
         Self::Unchecked,
     ];
 
-    /// The reason for users. It ends the note of a stream that was transcoded for it.
+    /// The reason for users. It ends the stored note of a stream that was transcoded for it, by which notices find it again.
     #[must_use]
     pub fn reason(self) -> &'static str {
         match self {
