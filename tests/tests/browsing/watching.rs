@@ -41,6 +41,7 @@ fn each_account_has_its_own_lists_and_a_backup_brings_them_back() {
         assert_eq!(report("film", invalid), 400, "{invalid}");
     }
     assert_eq!(send(&library, &ben, "PATCH", "/languages", r#"{"audio": "deu"}"#), 200);
+    assert_eq!(send(&library, &ben, "PATCH", "/languages", r#"{"audio": "und-x-2"}"#), 200);
 
     let check = |library: &Library, ben: &Tools| {
         let begun = ben.ls(&["--list", "continue"]).remove(0);

@@ -40,7 +40,7 @@ pub(crate) struct Played {
 #[derive(Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct PreferredLanguages {
-    /// BCP 47, such as `pt-BR`, `en-x-ad` for audio description, or `und-x-2` for the second track without a language.
+    /// BCP 47, such as `pt-BR`, or `en-x-ad` for audio description.
     audio: Option<String>,
     /// The same, with `-x-sdh` for the hard of hearing, or `off`.
     subtitles: Option<String>,

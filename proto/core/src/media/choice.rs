@@ -76,6 +76,12 @@ impl TrackChoice {
         Some(Self::Language(LanguageTag::parse(language)?, variant))
     }
 
+    /// Whether it says something about unrelated videos. A position means the same only within a series.
+    #[must_use]
+    pub fn is_lasting(&self) -> bool {
+        matches!(self, Self::Language(..))
+    }
+
     /// Returns the position of the track of a kind that this choice means, if the video has one.
     #[must_use]
     pub fn pick(&self, tracks: &[Track], kind: TrackKind) -> Option<usize> {
@@ -132,6 +138,7 @@ fn unlabelled(tracks: &[Track], kind: TrackKind) -> impl Iterator<Item = usize> 
     let is_unlabelled = move |track: &Track| {
         is_candidate(track, kind)
             && track.language_tag().is_none()
+            && !track.has_flag(TrackFlag::AudioDescription)
             && Rendition::from_name(&track.name).is_none()
     };
     (0..tracks.len()).filter(move |at| is_unlabelled(&tracks[*at]))

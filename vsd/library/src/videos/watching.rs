@@ -92,11 +92,14 @@ impl Library {
         let viewer = viewer_of(caller)?;
         let before = self.meta.read().await?.view().languages(viewer)?;
 
+        // The second track of a home video must not take the place of a language.
+        let is_lasting = |text: &String| TrackChoice::parse(text).is_none_or(|it| it.is_lasting());
+
         let mut languages = before.clone();
-        if let Some(audio) = changes.audio {
+        if let Some(audio) = changes.audio.filter(is_lasting) {
             languages.audio = parse_language(&audio)?;
         }
-        if let Some(subtitles) = changes.subtitles {
+        if let Some(subtitles) = changes.subtitles.filter(is_lasting) {
             let is_off = subtitles == SUBTITLES_OFF;
             languages.subtitles =
                 if is_off { Some(subtitles) } else { parse_language(&subtitles)? };

@@ -5,6 +5,8 @@ import { RETRY_MS, sleep } from '../dom.js';
 /** @import { VideoInfo, MarkKind } from './stream.js' */
 
 const REPORT_MS = 10_000;
+/** A timeout, and a rate limit. */
+const TRANSIENT = [408, 429];
 /** A video that plays tells its time more often than this. */
 const UPDATE_GAP_MS = 2000;
 
@@ -23,7 +25,7 @@ const newest = new Map();
  */
 const send = (method, url, body) =>
   fetch(url, { method, body: JSON.stringify(body), keepalive: true }).then(
-    (answer) => answer.status < 500,
+    ({ status }) => status < 500 && !TRANSIENT.includes(status),
     () => false,
   );
 
@@ -39,8 +41,8 @@ async function deliver(subject, attempt) {
   newest.set(subject, attempt);
 
   let hasArrived = await attempt();
-  while (!hasArrived) {
-    await sleep(RETRY_MS);
+  for (let pauseMs = RETRY_MS; !hasArrived; pauseMs = Math.min(2 * pauseMs, REPORT_MS)) {
+    await sleep(pauseMs);
     if (newest.get(subject) !== attempt) return;
     hasArrived = await attempt(Math.max(0, Date.now() - madeAtMs));
   }
