@@ -31,6 +31,9 @@ const RECORDING: &str = "-f lavfi -i testsrc2=s=96x64:r=30:d=8,format=yuv420p,\
 /// Frames are compared as 4 by 4 shades of grey, and audio at this rate.
 const FRAME_BYTES: usize = 16;
 const SAMPLES_PER_MS: usize = 8;
+/// Audio may be longer or shorter by a frame for each of at most three edits, or by what the check allows if it was stretched.
+const TOLERANCE_MS: usize = 64;
+const STRETCHED_TOLERANCE_MS: usize = 130;
 const FLV_HEADER_BYTES: usize = 13;
 /// Where `tests/fixtures/make-unchecked-tracks.sh` has run its node.
 const FIXTURE_ADDR: &str = "127.94.17.10:17942";
@@ -143,7 +146,7 @@ fn pitches(samples: &[u8]) -> Vec<usize> {
 }
 
 /// Returns how what a browser gets of a video differs from its file.
-fn differences(library: &Library, video: &str, file: &str) -> Vec<String> {
+fn differences(library: &Library, video: &str, file: &str, tolerance_ms: usize) -> Vec<String> {
     let id = text(&library.tools().show(video)["id"]).to_owned();
     let hls = format!("http://{}/videos/{id}/master.m3u8", library.node.addr());
     let file = library.path(file).display().to_string();
@@ -170,7 +173,7 @@ fn differences(library: &Library, video: &str, file: &str) -> Vec<String> {
     let audio = "-map 0:a:0 -ac 1 -ar 8000 -f u8";
     let played = decode(&hls, audio);
     let meant = decode(&file, &format!("-af aresample=async=4800 {audio}"));
-    if played.len().abs_diff(meant.len()) > 130 * SAMPLES_PER_MS {
+    if played.len().abs_diff(meant.len()) > tolerance_ms * SAMPLES_PER_MS {
         let [played, meant] = [&played, &meant].map(|samples| samples.len() / SAMPLES_PER_MS);
         differences.push(format!("{played} of {meant} ms of audio"));
     }
@@ -207,7 +210,10 @@ fn assert_seeds_play_as_meant(seeds: Range<u64>) {
         studio.write(&file, &changes, &mut random);
         let id = studio.library.tools().upload(&studio.library.path(&file), &[]).id;
 
-        let differences = differences(&studio.library, &id, &file);
+        let is_stretched =
+            changes.iter().any(|it| matches!(it, Change::AudioGap | Change::SlowClock));
+        let tolerance_ms = if is_stretched { STRETCHED_TOLERANCE_MS } else { TOLERANCE_MS };
+        let differences = differences(&studio.library, &id, &file, tolerance_ms);
         problems.extend(differences.iter().map(|it| format!("seed {seed}, {changes:?}: {it}")));
     }
     assert!(problems.is_empty(), "{}", problems.join("\n"));
@@ -401,5 +407,5 @@ fn videos_of_an_earlier_release_are_checked_and_then_corrected_or_named() {
 
     must(tools, "download Gap gap.mkv");
     assert_eq!(sha256_of(&library.read("gap.mkv")), text(&tools.show("Gap")["sha256"]));
-    assert_eq!(differences(&library, "Gap", "gap.mkv"), [] as [String; 0]);
+    assert_eq!(differences(&library, "Gap", "gap.mkv", STRETCHED_TOLERANCE_MS), [] as [String; 0]);
 }
