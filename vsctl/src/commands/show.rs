@@ -264,6 +264,9 @@ fn render_text(video: &Value, style: &Style) -> String {
             lines.push(format!("  {key:<11} {}", text(video, key)));
         }
     }
+    for warning in video["warnings"].as_array().into_iter().flatten() {
+        lines.push(format!("  warning     {}", human::display_value(warning)));
+    }
     if human::time_ms(video, "purge_at").is_some() {
         lines.push(format!("  expires     {}", human::when_of(video, "purge_at", style)));
     }

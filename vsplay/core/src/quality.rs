@@ -52,7 +52,8 @@ impl Player {
         let (mut ladder, sources): (Vec<_>, Vec<_>) = self
             .tracks_of(TrackKind::Video)
             .partition(|track| Rendition::from_name(&self.track(*track).name).is_some());
-        if let Some(&source) = sources.iter().min_by_key(|track| &self.track(**track).name) {
+        // A file may have further video streams, which show something else.
+        if let Some(&source) = sources.first() {
             ladder.retain(|track| self.bitrate_bps(*track) < self.bitrate_bps(source));
             ladder.push(source);
         }

@@ -5,7 +5,7 @@ use std::{path::Path, sync::Arc};
 use vs_client::read::{reader::VideoReader, video::VideoManifest};
 use vs_core::{
     error::{ErrorCode, Failure},
-    manifest::{ORIGINAL_TRACK, Track},
+    manifest::{ORIGINAL_TRACK, Track, TrackKind},
 };
 use vs_library::file_names::portable_name;
 use vs_wire::v1;
@@ -103,7 +103,11 @@ pub fn find_track<'a>(manifest: &'a VideoManifest, name: &str) -> Result<&'a Tra
         .extend(manifest.tracks.iter().map(|track| format!("{}  {}", track.name, track.codec)));
 
     let id = short_id(&manifest.id.to_string());
-    let other = manifest.tracks.iter().find(|track| track.name == "v0").or(manifest.tracks.first());
+    let other = manifest
+        .tracks
+        .iter()
+        .find(|track| track.kind == TrackKind::Video)
+        .or(manifest.tracks.first());
     let other = other.map_or("v0", |track| track.name.as_str());
     Err(failure.hint(format!("download a track instead: `vsctl download {id} --track {other}`")))
 }
