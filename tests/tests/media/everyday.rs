@@ -147,7 +147,8 @@ fn assert_times(tools: &Tools) {
         ("late-sound.ts", 2.0),
         ("late-sound.mkv", 2.0),
         ("late-picture.ts", -2.0),
-        ("pauses.ts", 8.0),
+        // Its gap is filled, and the second encoder adds a frame of priming.
+        ("pauses.ts", 7.98),
     ] {
         let delay = times(name, "a0")[0] - times(name, "v0")[0];
         assert!(

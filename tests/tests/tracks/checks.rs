@@ -42,6 +42,7 @@ const FIXTURE_ADDR: &str = "127.94.17.10:17942";
 #[derive(Clone, Copy, Debug)]
 enum Change {
     Join,
+    JoinLarger,
     Cuts,
     AdjoiningEdits,
     AudioGap,
@@ -50,8 +51,9 @@ enum Change {
 }
 
 impl Change {
-    const ALL: [Self; 6] = [
+    const ALL: [Self; 7] = [
         Self::Join,
+        Self::JoinLarger,
         Self::Cuts,
         Self::AdjoiningEdits,
         Self::AudioGap,
@@ -60,11 +62,11 @@ impl Change {
     ];
 }
 
-/// A library, and two recordings of one scene with different settings.
+/// A library, and recordings of one scene with different settings.
 struct Studio {
     library: Library,
     recording: Movie,
-    other_recording: Movie,
+    other_recordings: [Movie; 2],
 }
 
 impl Studio {
@@ -74,10 +76,11 @@ impl Studio {
             Library { node: Node::start(&["node.roles=metadata,storage,uploader,gateway"]) };
         library.ffmpeg(RECORDING, "first.mp4");
         library.ffmpeg(&format!("{RECORDING} -crf 20 -x264-params cabac=0"), "second.mp4");
+        library.ffmpeg(&format!("{RECORDING} -s 144x96"), "larger.mp4");
 
-        let [recording, other_recording] =
-            ["first.mp4", "second.mp4"].map(|name| Movie::read(&library.read(name)));
-        Self { library, recording, other_recording }
+        let [recording, other_recordings @ ..] =
+            ["first.mp4", "second.mp4", "larger.mp4"].map(|name| Movie::read(&library.read(name)));
+        Self { library, recording, other_recordings }
     }
 
     fn write(&self, name: &str, changes: &[Change], random: &mut Rng) {
@@ -96,9 +99,11 @@ impl Studio {
         };
 
         match change {
-            Change::Join => {
+            Change::Join | Change::JoinLarger => {
+                let other =
+                    &self.other_recordings[usize::from(matches!(change, Change::JoinLarger))];
                 let second = between(1..SECONDS - 1) as usize;
-                movie.video.join(&self.other_recording.video, second * FRAMES_PER_S);
+                movie.video.join(&other.video, second * FRAMES_PER_S);
             }
             Change::Cuts | Change::AdjoiningEdits => {
                 let mut edits = Vec::new();
@@ -221,13 +226,13 @@ fn assert_seeds_play_as_meant(seeds: Range<u64>) {
 
 #[test]
 fn joined_cut_and_repaired_files_play_as_they_are_meant() {
-    assert_seeds_play_as_meant(0..8);
+    assert_seeds_play_as_meant(0..9);
 }
 
 #[test]
 #[ignore = "takes minutes; run by `make long`"]
 fn many_joined_cut_and_repaired_files_play_as_they_are_meant() {
-    assert_seeds_play_as_meant(8..100);
+    assert_seeds_play_as_meant(9..100);
 }
 
 /// What each audio and video track was transcoded from.
@@ -287,7 +292,7 @@ fn other_containers_and_codecs_are_checked_too() {
     library.ffmpeg("-i steady.mkv -c copy -bsf:v setts=ts=floor(N/2)*400", "doubled.mkv");
     library.upload(&["doubled.mkv"]).says(&["some of its frames have the same time"]);
     let times = frame_times(&library.tools().download_track("doubled", "v0"));
-    assert!(times.len() == 20 && times.is_sorted_by(|a, b| b - a > 0.05), "{times:?}");
+    assert!(times.len() == 20 && times.is_sorted_by(|a, b| b - a > 0.002), "{times:?}");
 }
 
 #[test]

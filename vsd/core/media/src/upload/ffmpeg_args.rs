@@ -26,6 +26,8 @@ const MUXER: &str = "-strict experimental -movflags \
 
 /// Stretches audio by up to a tenth once it is 20 ms from its times, and fills gaps of more than 100 ms with silence.
 const FOLLOW_TIMES: &str = "aresample=async=4800:min_comp=0.02:min_hard_comp=0.1";
+/// Keeps a frame 4 ms behind the one before. ffmpeg's times overlap at some edits of a stream with B-frames.
+const KEEP_FRAMES_APART: &str = r"setpts=if(N\,max(PTS\,PREV_OUTPTS+0.004/TB)\,PTS)";
 /// Carries closed captions. It has no deinterlacer, because those of ffmpeg 6.1 and later drop captions of soft pulldown.
 const CAPTION_CARRIER: &str = "-vf scale=16:16";
 
@@ -166,9 +168,15 @@ fn picture_args(plan: &TrackPlan) -> String {
             filters.push(format!("setpts={}", steady_clock(&frame_seconds(plan))))
         }
         Purpose::Correction(Mismatch::MissingOffsets) => filters.push(undo_decoder_delay(plan)),
-        _ => {}
+        Purpose::Correction(_) => filters.push(KEEP_FRAMES_APART.to_owned()),
+        Purpose::Playback | Purpose::PlaybackWithGaps => {}
     }
-    filters.push(deinterlace_filter(plan.track.width, plan.track.height).to_owned());
+
+    // Where the size of the picture changes, ffmpeg builds its filters anew, and loses the frame that the deinterlacer holds.
+    let may_change_size = plan.purpose == Purpose::Correction(Mismatch::ConfigChanges);
+    if plan.pixels.are_interlaced || !may_change_size {
+        filters.push(deinterlace_filter(plan.track.width, plan.track.height).to_owned());
+    }
     if plan.pixels.has_alpha {
         filters.push(OVER_BLACK.to_owned());
     }
@@ -195,7 +203,7 @@ fn steady_clock(frame: &str) -> String {
     // A jump ahead is believed only once a second frame confirms it.
     let is_outlier = format!("gt(T-ld(1),max(1,10*{frame}))*eq(PREV_INT,ld(1))");
     let follow_restart = format!("if(lt(T,ld(1)-0.5),st(0,PREV_OUTT+{frame}-T))");
-    let trusted = format!("{follow_restart};max(st(1,T)+ld(0),PREV_OUTT+{frame}/2)");
+    let trusted = format!("{follow_restart};max(st(1,T)+ld(0),PREV_OUTT+min({frame}/2,0.004))");
 
     let seconds = format!("if(N,if({is_outlier},PREV_OUTT+{frame},{trusted}),st(1,T))");
     format!("{seconds}/TB").replace(',', r"\,").replace(';', r"\;")

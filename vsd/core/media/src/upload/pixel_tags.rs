@@ -33,6 +33,7 @@ pub(super) fn colour_names(code_points: [u16; 3]) -> Option<[&'static str; 3]> {
 pub(crate) struct PixelTags {
     pub(crate) are_square: bool,
     pub(crate) are_rgb: bool,
+    pub(crate) are_interlaced: bool,
     pub(crate) has_alpha: bool,
     pub(crate) colours: Colours,
 }
@@ -54,7 +55,14 @@ impl PixelTags {
         let are_square = matches!(stream.sample_aspect_ratio.as_str(), "" | "0:1" | "1:1");
         let format = stream.pix_fmt.as_deref().unwrap_or_default();
         let has_alpha = has_alpha(format) && !is_padded(format, &stream.codec_name);
-        Self { are_square, are_rgb: is_rgb(format), has_alpha, colours: Colours::of(stream) }
+        let are_interlaced = matches!(stream.field_order.as_str(), "tt" | "bb" | "tb" | "bt");
+        Self {
+            are_square,
+            are_interlaced,
+            are_rgb: is_rgb(format),
+            has_alpha,
+            colours: Colours::of(stream),
+        }
     }
 }
 

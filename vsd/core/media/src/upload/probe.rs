@@ -73,6 +73,7 @@ pub struct Stream {
     pub(super) color_transfer: String,
     pub(super) color_space: String,
     pub(super) color_range: String,
+    pub(super) field_order: String,
     pub(super) sample_aspect_ratio: String,
     start_time: Option<String>,
     duration: Option<String>,
