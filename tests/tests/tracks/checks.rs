@@ -351,7 +351,7 @@ fn the_default_video_track_plays() {
 
     let playlist = library.get("film", "master.m3u8").text();
     assert!(playlist.contains("RESOLUTION=64x36") && !playlist.contains("128x72"), "{playlist}");
-    assert_eq!(library.played("film", &[]), ["v1", "a0"]);
+    assert_eq!(library.played("film", &[]), ["a0", "v1"]);
 
     must(library.tools(), "video reprocess film");
     assert_eq!(column(&library.tracks("film", "video"), "name"), json!(["v1", "v0"]));

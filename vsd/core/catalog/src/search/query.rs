@@ -150,7 +150,7 @@ impl Query {
         let mut steps = vec![Step::Names, Step::Playlists];
         let date = if self.has_quotes { None } else { TypedDate::parse(&self.words()) };
         let is_year = date.as_ref().is_some_and(|date| matches!(date.period, Period::Year(_)));
-        if let Some(date) = date.clone().filter(|_| !is_year) {
+        if !is_year && let Some(date) = date.clone() {
             // The numbers of a day are in the names of many other files.
             let at = usize::from(!matches!(date.period, Period::Day(_)));
             steps.insert(at, Step::Recorded(date));

@@ -26,7 +26,7 @@ use super::{
     cluster::{EndedIncarnations, incarnation_of},
     counters::{self, Counter},
     jobs::is_zero,
-    mismatch::TrackMismatch,
+    mismatch::{Mismatch, TrackMismatch},
     renditions::{RenditionRecord, rendition_of_draft},
     tiers::{ObjectHistory, TierAssignment},
     unplayable::UnplayableCause,
@@ -40,10 +40,12 @@ use crate::meta::{
 
 /// Most streams of a source that are stored.
 pub const SOURCE_STREAMS_MAX: usize = 200;
-/// What an upload finds out about its file. Revision 2 checks the copied tracks.
+/// Says how much an upload finds out about its file, so that stored videos can catch up.
 pub const PROBE_REVISION: u32 = 2;
 /// The first revision that kept chapters, the date and the details of tracks.
 pub const DETAILS_REVISION: u32 = 1;
+/// The first revision under which uploads checked their copied tracks.
+const CHECKED_REVISION: u32 = 2;
 
 /// The stage of an asset's life.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -496,6 +498,30 @@ impl AssetRecord {
             && self.original().is_some()
             && !self.options.is_pack
             && revision < Some(DETAILS_REVISION)
+    }
+
+    /// Whether its tracks were copied from a file by a release that did not check them, and nobody has since.
+    #[must_use]
+    pub fn needs_check(&self) -> bool {
+        let Some(source) = &self.source else { return false };
+        let is_uploaded_file = self.sha256.is_some() && !self.options.is_pack;
+
+        self.status == IngestStatus::Ready
+            && is_uploaded_file
+            && source.probe_revision < Some(CHECKED_REVISION)
+            && self.mismatches.is_none()
+    }
+
+    /// Returns how one of its tracks differs from the file, if a check has found that.
+    #[must_use]
+    pub fn mismatch_of(&self, track: &Track) -> Option<Mismatch> {
+        let found = self.mismatches.as_ref()?.iter().find(|it| it.track == track.sha256)?;
+        Some(found.mismatch)
+    }
+
+    #[must_use]
+    pub fn has_mismatch(&self) -> bool {
+        self.tracks.iter().any(|track| self.mismatch_of(track).is_some())
     }
 
     /// Whether a job should be opened that extracts its closed captions.

@@ -1,12 +1,7 @@
-//! How a copied track can differ from what its file means, and which stored tracks do.
+//! How a copied track can differ from what its file means.
 
 use serde::{Deserialize, Serialize};
-use vs_core::{hash::Hash, manifest::Track};
-
-use super::assets::{AssetRecord, IngestStatus};
-
-/// The first [`PROBE_REVISION`](super::assets::PROBE_REVISION) under which uploads checked their copied tracks.
-const CHECKED_REVISION: u32 = 2;
+use vs_core::hash::Hash;
 
 /// Why a copy of a stream does not play as the file does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,30 +49,4 @@ impl Mismatch {
 pub struct TrackMismatch {
     pub track: Hash,
     pub mismatch: Mismatch,
-}
-
-impl AssetRecord {
-    /// Whether its tracks were copied from a file by a release that did not check them, and nobody has since.
-    #[must_use]
-    pub fn needs_check(&self) -> bool {
-        let Some(source) = &self.source else { return false };
-        let is_uploaded_file = self.sha256.is_some() && !self.options.is_pack;
-
-        self.status == IngestStatus::Ready
-            && is_uploaded_file
-            && source.probe_revision < Some(CHECKED_REVISION)
-            && self.mismatches.is_none()
-    }
-
-    /// Returns how one of its tracks differs from the file, if a check has found that.
-    #[must_use]
-    pub fn mismatch_of(&self, track: &Track) -> Option<Mismatch> {
-        let found = self.mismatches.as_ref()?.iter().find(|it| it.track == track.sha256)?;
-        Some(found.mismatch)
-    }
-
-    #[must_use]
-    pub fn has_mismatch(&self) -> bool {
-        self.tracks.iter().any(|track| self.mismatch_of(track).is_some())
-    }
 }
