@@ -48,7 +48,7 @@ scenario('uploads shrink on 413, stop on 400 and wait on 401, and stay private',
 
 scenario('four files are under way while one is held up, and all become videos in their order', {}, (t) => visit({}, async (page) => {
   const node = await Node.create();
-  const clip = await clock('clip.mp4', 2);
+  const clip = await clock('held.mp4', 2);
   const names = ['a', 'b', 'c', 'd', 'e', 'f'];
   let isHeld = true;
   const url = await startProxy(t, node.url, ({ url }) => (isHeld && url.endsWith('/finish') ? { status: 503 } : undefined));

@@ -72,14 +72,17 @@ scenario('a series', {}, async (t) => {
 
   await t.test('a position and the next episode wait for a library that is away', () => visit({}, async (page) => {
     await page.goto(`${node.url}/watch/${ids[1]}#autoplay`);
-    await page.waitForFunction(() => document.querySelector('video').currentTime > 0);
+    await page.waitForFunction(() => {
+      const { currentTime, buffered } = document.querySelector('video');
+      return currentTime > 0 && buffered.end(0) > 30;
+    });
 
     await node.kill();
     await page.locator('video').evaluate((video) => {
       video.currentTime = 20;
       video.pause();
-      return video.seeking && new Promise((resolve) => video.addEventListener('seeked', resolve));
     });
+    await page.waitForFunction(() => !document.querySelector('video').seeking);
     await page.getByRole('link', { name: /^Next/ }).press('Enter');
     await page.getByText('The server is not responding').waitFor();
 
