@@ -27,7 +27,8 @@ const FRAMES_PER_S: usize = 30;
 const RECORDING: &str = "-f lavfi -i testsrc2=s=96x64:r=30:d=8,format=yuv420p,\
                          geq=lum='if(lt(Y,32),mod(N*37,200)+20,lum(X,Y))':cb=128:cr=128 \
                          -f lavfi -i aevalsrc=0.5*sin(2*PI*(300*t+50*t*t)):s=48000:d=8 -aac_coder fast \
-                         -c:v libx264 -preset veryfast -g 30 -sc_threshold 0 -bf 2 -b_strategy 0";
+                         -c:v libx264 -preset veryfast -g 30 -sc_threshold 0 -bf 2 -b_strategy 0 \
+                         -movie_timescale 1000";
 /// Frames are compared as 4 by 4 shades of grey, and audio at this rate.
 const FRAME_BYTES: usize = 16;
 const SAMPLES_PER_MS: usize = 8;

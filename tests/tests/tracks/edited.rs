@@ -7,7 +7,7 @@ use vs_core::media::{
 };
 use vsd_core_media::upload::remux::{index::list_samples, table::Sample};
 
-/// ffmpeg counts the time of a movie in milliseconds.
+/// The file has to count the time of its movie in milliseconds.
 const MOVIE_TIMESCALE: u32 = 1_000;
 const STBL: [&[u8; 4]; 3] = [b"mdia", b"minf", b"stbl"];
 
