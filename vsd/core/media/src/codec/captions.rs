@@ -3,13 +3,13 @@
 //! A frame has pairs of bytes for a CEA-608 decoder. Only the first channel, CC1, is read. When ffmpeg
 //! transcodes MPEG-2, it moves the captions into such messages.
 
-use bytes::Buf;
 use vsd_core_state::stream_format::VideoCodec;
 
-use super::nal::{h264_type, hevc_type, split_at_lengths, unescaped};
+use super::{
+    nal::split_at_lengths,
+    sei::{messages_in, take_message},
+};
 
-const H264_SEI: u8 = 6;
-const HEVC_PREFIX_SEI: u8 = 39;
 const REGISTERED_USER_DATA: usize = 4;
 /// The country, the provider, the identifier and the type of user data that has captions.
 const CAPTION_DATA: &[u8] = b"\xb5\x00\x31GA94\x03";
@@ -56,13 +56,7 @@ impl CaptionPair {
 pub fn pairs_in(codec: VideoCodec, frame: &[u8]) -> Vec<CaptionPair> {
     let mut pairs = Vec::new();
     for unit in split_at_lengths(frame) {
-        let header_bytes = match codec {
-            VideoCodec::H264 if h264_type(unit) == H264_SEI => 1,
-            VideoCodec::Hevc if hevc_type(unit) == HEVC_PREFIX_SEI => 2,
-            _ => continue,
-        };
-
-        let messages = unescaped(unit.get(header_bytes..).unwrap_or_default());
+        let Some(messages) = messages_in(codec, unit) else { continue };
         let mut rest = &messages[..];
         while let Some((kind, payload)) = take_message(&mut rest) {
             if kind == REGISTERED_USER_DATA {
@@ -101,25 +95,6 @@ pub(crate) fn keep_first_channel<T>(timed_pairs: &mut Vec<(T, CaptionPair)>) {
 /// The codec of a track of this name, if its frames can carry captions.
 pub(crate) fn codec_with_captions(name: &str) -> Option<VideoCodec> {
     [VideoCodec::H264, VideoCodec::Hevc].into_iter().find(|codec| codec.name() == name)
-}
-
-/// The type and the payload of the next SEI message (ITU-T H.264, 7.3.2.3.1).
-fn take_message<'a>(rest: &mut &'a [u8]) -> Option<(usize, &'a [u8])> {
-    let kind = take_number(rest)?;
-    let length = take_number(rest)?;
-    Some((kind, rest.split_off(..length)?))
-}
-
-/// A sum of bytes, of which all but the last are 255.
-fn take_number(rest: &mut &[u8]) -> Option<usize> {
-    let mut number = 0;
-    loop {
-        let byte = rest.try_get_u8().ok()?;
-        number += usize::from(byte);
-        if byte < u8::MAX {
-            return Some(number);
-        }
-    }
 }
 
 fn pairs_in_user_data(payload: &[u8]) -> Vec<CaptionPair> {

@@ -9,5 +9,6 @@ pub mod dated_frames;
 pub mod nal;
 pub(crate) mod picture_order;
 pub mod picture_size;
+pub(crate) mod sei;
 pub(crate) mod sequence_header;
 pub mod video;

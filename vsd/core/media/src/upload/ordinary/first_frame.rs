@@ -6,7 +6,8 @@ use vsd_core_state::stream_format::VideoCodec;
 
 use crate::{
     codec::{
-        nal::{H264_IDR, h264_type, hevc_type, unescaped},
+        nal::{H264_IDR, h264_type, hevc_type},
+        sei::{messages_in, take_header},
         video::{first_sps, has_all_parameter_sets, is_sps},
     },
     upload::remux::{
@@ -58,7 +59,7 @@ fn check_frame(coding: &VideoCoding, frame: &[u8]) -> Result<(), Unusual> {
     require(!has_other_parameters, "its first picture has parameters of its own")?;
 
     let mut messages = units.iter().filter_map(|unit| messages_in(codec, unit));
-    require(!messages.any(overrides_transfer), "its first picture names another transfer")
+    require(!messages.any(|it| overrides_transfer(&it)), "its first picture names another transfer")
 }
 
 fn is_keyframe(codec: VideoCodec, unit: &[u8]) -> bool {
@@ -69,32 +70,14 @@ fn is_keyframe(codec: VideoCodec, unit: &[u8]) -> bool {
     }
 }
 
-/// Returns the payload of a unit with SEI messages.
-fn messages_in(codec: VideoCodec, unit: &[u8]) -> Option<&[u8]> {
-    const H264_SEI: u8 = 6;
-    const HEVC_SEI: u8 = 39;
-    match codec {
-        VideoCodec::H264 if h264_type(unit) == H264_SEI => unit.get(1..),
-        VideoCodec::Hevc if hevc_type(unit) == HEVC_SEI => unit.get(2..),
-        _ => None,
-    }
-}
-
+/// A message counts even if it is cut off.
 fn overrides_transfer(messages: &[u8]) -> bool {
-    let messages = unescaped(messages);
-    let mut rest = &messages[..];
-
-    while let Some((kind, length)) = take_number(&mut rest).zip(take_number(&mut rest)) {
+    let mut rest = messages;
+    while let Some((kind, length)) = take_header(&mut rest) {
         if kind == ALTERNATIVE_TRANSFER {
             return true;
         }
         rest = rest.get(length..).unwrap_or_default();
     }
     false
-}
-
-/// Reads the type or the length of a message: the sum of all bytes up to the first below 255.
-fn take_number(rest: &mut &[u8]) -> Option<usize> {
-    let last = rest.iter().position(|byte| *byte != u8::MAX)?;
-    Some(rest.split_off(..=last)?.iter().map(|byte| usize::from(*byte)).sum())
 }
