@@ -33,6 +33,7 @@ use crate::{
     frames::mp4::to_us,
     packaging::presentation::Audience,
     upload::{
+        cutter::GAP_US_MIN,
         host::{MediaHost, Program},
         segment::SEGMENT_BYTES_MAX,
         track_plan::{MediaPlan, Purpose, TrackPlan},
@@ -46,8 +47,6 @@ const PAIRS_PER_S: u64 = 30;
 const PAIRS_MAX: usize = 2_000_000;
 /// CC1 is in the language of the audio. Where that is unknown, this is the most likely one.
 const USUAL_LANGUAGE: &str = "eng";
-/// An upload cuts only longer gaps out of a recording.
-const GAP_US_MIN: u64 = 10_000_000;
 
 /// A pair, and the time in microseconds at which its frame is shown.
 type TimedPair = (u64, CaptionPair);

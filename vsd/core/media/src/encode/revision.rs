@@ -23,6 +23,7 @@ use crate::{
     upload::{
         audio_mix::AudioMix,
         convert::Conversion,
+        cutter::GAP_US_MIN,
         track_plan::{DAMAGED, MediaPlan, TrackPlan},
     },
 };
@@ -31,8 +32,6 @@ use crate::{
 const LENGTH_TOLERANCE_US: u64 = 2_000_000;
 /// A copy that ends this much earlier or later is still in sync with the renditions of the old one.
 const SYNC_TOLERANCE_US: u64 = 40_000;
-/// ffmpeg cuts out only gaps that are longer than this.
-const GAP_US_MIN: u64 = 10_000_000;
 
 /// Which tracks are made anew.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

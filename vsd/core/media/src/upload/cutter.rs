@@ -36,8 +36,8 @@ const TRACK_GROWTH_FACTOR: u64 = 4;
 const STILL_MARGIN_US: u64 = 40_000_000;
 const STILL_US_MAX: u64 = 12 * 3_600_000_000;
 
-/// A longer fragment has a pause that ffmpeg would take for a jump of the clock.
-const GAP_US_MIN: u64 = 10_000_000;
+/// ffmpeg takes a longer pause for a jump of the clock, and cuts out only such gaps.
+pub(crate) const GAP_US_MIN: u64 = 10_000_000;
 
 /// Why there is no track. The texts are for users.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

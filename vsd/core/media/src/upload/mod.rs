@@ -8,7 +8,7 @@ pub(crate) mod audio_mix;
 pub(crate) mod check;
 pub(crate) mod colours;
 pub(crate) mod convert;
-mod cutter;
+pub(crate) mod cutter;
 pub(crate) mod excerpt;
 pub(crate) mod unplayable;
 
