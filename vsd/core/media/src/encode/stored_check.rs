@@ -83,7 +83,7 @@ pub async fn keep_checking(
 /// Whether the cluster has the command version that the result needs.
 fn may_record(node: &impl NodeHost) -> bool {
     let needed = result(AssetId::default(), BTreeMap::new()).version();
-    node.local_state().view().upgrade().is_ok_and(|upgrade| upgrade.version >= needed)
+    node.local_state().view().refusal_of_version(needed).is_ok_and(|refusal| refusal.is_none())
 }
 
 fn result(asset: AssetId, found: BTreeMap<Hash, Mismatch>) -> Command {
