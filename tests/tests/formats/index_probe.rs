@@ -11,7 +11,7 @@ use vsd_core_media::upload::{
     track_plan::plan_media,
 };
 
-use super::remux::{H264, HEVC, HLG, PICTURES, SOUND, generate, probe};
+use super::remux::{H264, HEVC, HLG, PICTURES, SOUND, compare_collection, generate, probe};
 
 const PQ: &str = "-color_primaries bt2020 -color_trc smpte2084 -colorspace bt2020nc";
 const PHONE_TAGS: &str =
@@ -76,25 +76,13 @@ fn a_file_without_picture_parameters_is_left_to_ffprobe() {
 
 #[test]
 fn every_generated_file_gets_the_plan_of_ffprobe_or_is_left_to_it() {
-    compare_collection(&generated::collection());
+    compare_collection(&generated::collection(), compare_with_ffprobe);
 }
 
 #[test]
 fn every_file_of_the_collection_gets_the_plan_of_ffprobe_or_is_left_to_it() {
     let Some(folder) = collection::folder() else { return };
-    compare_collection(&folder);
-}
-
-fn compare_collection(folder: &Path) {
-    let files = [false, true].map(|is_malformed| collection::files(folder, is_malformed)).concat();
-
-    let mut ordinary = 0;
-    for file in &files {
-        let compared = compare_with_ffprobe(file);
-        eprintln!("{}: {compared:?}", file.display());
-        ordinary += usize::from(compared.is_ok());
-    }
-    assert!(ordinary > 0, "no file of the collection is ordinary");
+    compare_collection(&folder, compare_with_ffprobe);
 }
 
 /// Panics if the plans differ. Fails if the file is left to ffprobe.

@@ -110,25 +110,31 @@ fn unusual_files_are_left_to_ffmpeg() {
 
 #[test]
 fn every_generated_file_gets_the_tracks_of_ffmpeg_or_is_left_to_it() {
-    compare_collection(&generated::collection());
+    compare_collection(&generated::collection(), compare_if_indexed);
 }
 
 #[test]
 fn every_file_of_the_collection_gets_the_tracks_of_ffmpeg_or_is_left_to_it() {
     let Some(folder) = collection::folder() else { return };
-    compare_collection(&folder);
+    compare_collection(&folder, compare_if_indexed);
 }
 
-fn compare_collection(folder: &Path) {
+fn compare_if_indexed(file: &Path) -> Result<(), Unusual> {
+    moov_of(&fs::read(file).expect("readable")).ok_or("it has no index")?;
+    compare_with_ffmpeg(file)
+}
+
+/// Compares each file of a collection. At least one of them has to be ordinary.
+pub(super) fn compare_collection(folder: &Path, compare: fn(&Path) -> Result<(), Unusual>) {
     let files = [false, true].map(|is_malformed| collection::files(folder, is_malformed)).concat();
 
-    let mut remuxed = 0;
-    for file in files.iter().filter(|file| moov_of(&fs::read(file).expect("readable")).is_some()) {
-        let compared = compare_with_ffmpeg(file);
+    let mut ordinary = 0;
+    for file in &files {
+        let compared = compare(file);
         eprintln!("{}: {compared:?}", file.display());
-        remuxed += usize::from(compared.is_ok());
+        ordinary += usize::from(compared.is_ok());
     }
-    assert!(remuxed > 0, "no file of the collection is ordinary");
+    assert!(ordinary > 0, "no file of the collection is ordinary");
 }
 
 pub(super) fn generate(folder: &Path, name: &str, args: &str) -> PathBuf {
