@@ -34,6 +34,7 @@ pub mod raft_trace;
 pub mod random;
 pub mod repo;
 pub mod s3;
+pub mod saved_node;
 pub mod screen;
 pub mod secured;
 pub mod servers;

@@ -3,9 +3,8 @@
 use std::fs;
 
 use vs_core::hash::Hash;
-use vs_tests::{line::must, repo};
+use vs_tests::{line::must, repo, saved_node};
 
-use super::saved_node;
 use crate::media::encoding::{assert_follows_source, get};
 
 #[test]

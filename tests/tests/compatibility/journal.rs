@@ -5,10 +5,10 @@ use vs_tests::{
     Cluster, Tools,
     line::text,
     program::vsd,
+    saved_node,
     system_disk::{start_by_hint, wipe},
 };
 
-use super::saved_node;
 use crate::recovery::support::doctor_check;
 
 fn assert_has_its_video(tools: &Tools) {

@@ -1,6 +1,7 @@
 //! Streams and messages as `tests/fixtures/make-live.sh` has saved them.
 
-use super::saved_node;
+use vs_tests::saved_node;
+
 use crate::live::stream::{AS_IT_IS, CLIP_FRAMES, Stream, decoded, send};
 
 const STORED_FRAMES: u64 = 30;

@@ -13,14 +13,12 @@ use vs_tests::{
     line::{must, vsctl},
     load::{StopOnDrop, await_progress, repeat},
     media::{Clip, numbered},
-    program,
+    program, saved_node,
     secured::{secure, token_of},
     sha256,
     storage::{Video, await_healthy},
     wait::poll_slowly,
 };
-
-use super::saved_node;
 
 /// A program of the previous release.
 fn previous(name: &str) -> PathBuf {

@@ -7,7 +7,6 @@ mod journal;
 mod live;
 mod mixed_builds;
 mod recovery;
-mod saved_node;
 mod stored_data;
 mod upgrade;
 mod version_24;

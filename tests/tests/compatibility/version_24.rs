@@ -4,9 +4,8 @@ use serde_json::{Value, json};
 use vs_tests::{
     Tools,
     line::{must, text},
+    saved_node,
 };
-
-use super::saved_node;
 
 /// Returns the details that version 25 can declare absent, for each video.
 fn details(tools: &Tools) -> Vec<Value> {

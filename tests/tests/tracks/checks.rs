@@ -11,7 +11,7 @@ use vs_tests::{
     media::ffmpeg::frame_times,
     program::{bare, run},
     random::Rng,
-    repo, sha256_of,
+    saved_node, sha256_of,
     storage::jobs,
     wait::poll_slowly,
 };
@@ -193,7 +193,7 @@ fn differences(library: &Library, video: &str, file: &str, tolerance_ms: usize) 
     differences
 }
 
-/// Each seed makes a file with one change, or from the number of changes on with several.
+/// Each of the first seeds makes a file with one kind of change. Later seeds combine two.
 fn assert_seeds_play_as_meant(seeds: Range<u64>) {
     let studio = Studio::start();
     let mut problems = Vec::new();
@@ -384,10 +384,8 @@ fn hevc_gets_the_parameter_sets_of_its_frames_into_its_header() {
 #[test]
 fn videos_of_an_earlier_release_are_checked_and_then_corrected_or_named() {
     let stored = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
-    let archive = repo::root().join("tests/fixtures/unchecked-tracks.tar.gz");
-    run(bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored.path())).ok();
     let mut node = Node::at(stored.path().join("home"), FIXTURE_ADDR);
-    fs::rename(stored.path().join("n1"), node.data_dir()).expect("the folder is renamed");
+    saved_node::unpack("unchecked-tracks.tar.gz", &node);
     node.restart();
     let library = Library { node };
     let tools = library.tools();

@@ -9,8 +9,8 @@ use vs_tests::{
     Cluster, Node, Tools,
     line::{must, text, vsctl},
     media::{Clip, held::HeldFfmpeg, repeated_numbered},
-    program::{bare, run, vsd},
-    repo, sha256_of,
+    program::vsd,
+    saved_node, sha256_of,
     storage::{Video, data_chunks, flip_bit, is_derived, jobs},
     wait::poll_slowly,
 };
@@ -37,10 +37,8 @@ fn assert_original_is_whole(tools: &Tools, video: &str) {
 #[test]
 fn videos_of_an_earlier_release_get_their_details_and_playable_audio() {
     let stored = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
-    let archive = repo::root().join("tests/fixtures/old-tracks.tar.gz");
-    run(bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored.path())).ok();
     let mut node = Node::at(stored.path().join("home"), FIXTURE_ADDR);
-    fs::rename(stored.path().join("n1"), node.data_dir()).expect("the folder is renamed");
+    saved_node::unpack("old-tracks.tar.gz", &node);
     let ffmpeg = HeldFfmpeg::new();
     ffmpeg.set_dying(true);
     node.add_setting(&ffmpeg.setting());

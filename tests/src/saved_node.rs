@@ -2,13 +2,16 @@
 
 use std::fs;
 
-use vs_tests::{Cluster, Node, program, repo};
+use crate::{Cluster, Node, program, repo};
 
-pub(super) fn start(archive: &str) -> Cluster {
+/// Starts a cluster of the one node in this archive.
+#[must_use]
+pub fn start(archive: &str) -> Cluster {
     Cluster::start_with(1, &[], |_, node| unpack(archive, node))
 }
 
-pub(super) fn unpack(archive: &str, node: &Node) {
+/// Fills the data directory of a node that is not running.
+pub fn unpack(archive: &str, node: &Node) {
     fs::create_dir_all(node.data_dir()).expect("the folder is made");
     let mut tar = program::bare("tar");
     tar.arg("-xzf").arg(repo::root().join("tests/fixtures").join(archive));
