@@ -49,6 +49,8 @@ enum Change {
     AudioGap,
     SlowClock,
     LostOffsets,
+    /// Only the last second and a half are shown, which lie behind any join.
+    TrimmedStart,
 }
 
 impl Change {
@@ -61,6 +63,14 @@ impl Change {
         Self::SlowClock,
         Self::LostOffsets,
     ];
+
+    fn is_join(&self) -> bool {
+        matches!(self, Self::Join | Self::JoinLarger)
+    }
+
+    fn is_edit(&self) -> bool {
+        matches!(self, Self::Cuts | Self::AdjoiningEdits | Self::TrimmedStart)
+    }
 }
 
 /// A library, and recordings of one scene with different settings.
@@ -84,12 +94,23 @@ impl Studio {
         Self { library, recording, other_recordings }
     }
 
-    fn write(&self, name: &str, changes: &[Change], random: &mut Rng) {
+    /// Writes a file with these changes. Returns the name of a file from which ffmpeg decodes what it means.
+    fn write(&self, name: &str, changes: &[Change], random: &mut Rng) -> String {
         let mut movie = self.recording.clone();
         for change in changes {
             self.apply(*change, &mut movie, random);
         }
         self.library.write(name, movie.write());
+
+        if !(changes.iter().any(Change::is_join) && changes.iter().any(Change::is_edit)) {
+            return name.to_owned();
+        }
+        // ffmpeg cannot decode a file that is both joined and edited, but all recordings show the same scene.
+        let edits = std::mem::replace(&mut movie.video, self.recording.video.clone()).edits;
+        movie.video.edits = edits;
+        let unjoined = format!("unjoined-{name}");
+        self.library.write(&unjoined, movie.write());
+        unjoined
     }
 
     fn apply(&self, change: Change, movie: &mut Movie, random: &mut Rng) {
@@ -118,6 +139,10 @@ impl Studio {
                 movie.video.edits.clone_from(&edits);
                 movie.audio.edits = edits;
             }
+            Change::TrimmedStart => {
+                movie.video.edits = vec![(SECONDS * 1_000 - 1_500, 1_400)];
+                movie.audio.edits.clone_from(&movie.video.edits);
+            }
             Change::AudioGap => {
                 let at = between(20..200) as usize;
                 let lost = between(15..45);
@@ -140,8 +165,11 @@ impl Studio {
 
 fn decode(input: &str, args: &str) -> Vec<u8> {
     let mut command = bare("ffmpeg");
-    command.args(["-nostdin", "-v", "fatal", "-i", input]).args(args.split(' ')).arg("-");
-    run(&mut command).ok().into_inner().stdout
+    command.args(["-nostdin", "-v", "error", "-i", input]).args(args.split(' ')).arg("-");
+    let output = run(&mut command).ok().into_inner();
+
+    assert!(!output.err.contains("[h264 @"), "{input} does not decode: {}", output.err);
+    output.stdout
 }
 
 /// How often the tone crosses zero in each half second.
@@ -213,13 +241,13 @@ fn assert_seeds_play_as_meant(seeds: Range<u64>) {
 
         let title = format!("seed-{seed}");
         let file = format!("{title}.mov");
-        studio.write(&file, &changes, &mut random);
+        let reference = studio.write(&file, &changes, &mut random);
         let id = studio.library.tools().upload(&studio.library.path(&file), &[]).id;
 
         let is_stretched =
             changes.iter().any(|it| matches!(it, Change::AudioGap | Change::SlowClock));
         let tolerance_ms = if is_stretched { STRETCHED_TOLERANCE_MS } else { TOLERANCE_MS };
-        let differences = differences(&studio.library, &id, &file, tolerance_ms);
+        let differences = differences(&studio.library, &id, &reference, tolerance_ms);
         problems.extend(differences.iter().map(|it| format!("seed {seed}, {changes:?}: {it}")));
     }
     assert!(problems.is_empty(), "{}", problems.join("\n"));
@@ -234,6 +262,21 @@ fn joined_cut_and_repaired_files_play_as_they_are_meant() {
 #[ignore = "takes minutes; run by `make long`"]
 fn many_joined_cut_and_repaired_files_play_as_they_are_meant() {
     assert_seeds_play_as_meant(9..100);
+}
+
+#[test]
+fn a_joined_file_that_was_then_cut_plays_as_it_is_meant() {
+    let studio = Studio::start();
+    let library = &studio.library;
+
+    for (seed, edit) in [(170, Change::Cuts), (1, Change::TrimmedStart)] {
+        let file = format!("{edit:?}.mov");
+        let reference = studio.write(&file, &[Change::Join, edit], &mut Rng::seeded(seed));
+        let id = library.tools().upload(&library.path(&file), &[]).id;
+
+        let differences = differences(library, &id, &reference, TOLERANCE_MS);
+        assert!(differences.is_empty(), "{edit:?}: {differences:?}");
+    }
 }
 
 /// What each audio and video track was transcoded from.

@@ -17,8 +17,9 @@ use vsd_core_cluster::cluster::NodeHost;
 use vsd_core_state::meta::table::{Mismatch, SourceInfo};
 
 use super::{
-    check::source::Suspects,
+    check::source::{Suspects, read_index},
     cutter::TrackError,
+    edit_list::EditList,
     excerpt::ExcerptError,
     find_trim::find_trim,
     host::{MediaHost, ProcessError, ProcessingStage, UploadEvent, unless_cancelled},
@@ -162,8 +163,29 @@ impl Conversion {
             }
         };
         self.correct(host, &found);
+
+        if !self.mismatches.is_empty() && self.media.is_container(&["mov"]) {
+            let moov = unless_cancelled(host, read_index(host, file_bytes)).await;
+            self.take_over_edits(&moov.flatten().map_err(Interruption::Failed)?);
+        }
         self.is_source_checked = true;
         Ok(())
+    }
+
+    /// Moves the corrected tracks whose [edits](super::edit_list) ffmpeg would get wrong into a pass of their own.
+    fn take_over_edits(&mut self, moov: &[u8]) {
+        let mut edited = Vec::new();
+        for pass in &mut self.passes {
+            for plan in pass.iter_mut() {
+                if self.mismatches.contains_key(&plan.stream) && plan.absorbs.is_none() {
+                    plan.edits = EditList::of_joined(moov, plan.stream);
+                }
+            }
+            edited.extend(pass.extract_if(.., |plan| plan.edits.is_some()));
+        }
+
+        self.passes.push(edited);
+        self.passes.retain(|pass| !pass.is_empty());
     }
 
     /// Has the passes that are left transcode these streams.

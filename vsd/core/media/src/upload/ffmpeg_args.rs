@@ -6,6 +6,7 @@ use vsd_core_state::meta::table::Mismatch;
 use super::{
     audio_mix::AudioMix,
     colours::{BT709_TAGS, OVER_BLACK, Recolouring},
+    time_filters::{correct_audio, correct_video},
     track_plan::{ADTS, ConversionMode, DISCONTINUOUS, MediaPlan, Purpose, TrackPlan},
     trim::opening::AV1_CUT_FILTER,
 };
@@ -24,10 +25,8 @@ const MUXER: &str = "-strict experimental -movflags \
                                 +delay_moov+default_base_moof+frag_keyframe+skip_trailer \
                                 -frag_duration 1900000 -max_muxing_queue_size 4096 -f mp4";
 
-/// Stretches audio by up to a tenth once it is 20 ms from its times, and fills gaps of more than 100 ms with silence.
-const FOLLOW_TIMES: &str = "aresample=async=4800:min_comp=0.02:min_hard_comp=0.1";
-/// Keeps a frame 4 ms behind the one before. ffmpeg's times overlap at some edits of a stream with B-frames.
-const KEEP_FRAMES_APART: &str = r"setpts=if(N\,max(PTS\,PREV_OUTPTS+0.004/TB)\,PTS)";
+/// Makes ffmpeg read all packets of an MP4 in their order, with the times of their track.
+const IGNORE_EDITS: [&str; 3] = ["-ignore_editlist", "1", "-copyts"];
 /// Carries closed captions. It has no deinterlacer, because those of ffmpeg 6.1 and later drop captions of soft pulldown.
 const CAPTION_CARRIER: &str = "-vf scale=16:16";
 
@@ -78,6 +77,8 @@ pub fn pass_args(
     let flags: &[&str] =
         if tracks.iter().any(TrackPlan::decodes_video) { &[] } else { &["-fflags", "+genpts"] };
     let gaps: &[&str] = if media.keeps_gaps { &["-dts_delta_threshold", "3600"] } else { &[] };
+    let edits: &[&str] =
+        if tracks.iter().any(|plan| plan.edits.is_some()) { &IGNORE_EDITS } else { &[] };
 
     let mut outputs = String::new();
     for (fd, plan) in (FIRST_OUTPUT_FD..).zip(tracks) {
@@ -109,6 +110,7 @@ pub fn pass_args(
     flags
         .iter()
         .chain(gaps)
+        .chain(edits)
         .copied()
         .chain(["-i", input])
         .chain(outputs.split_whitespace())
@@ -122,7 +124,7 @@ pub enum Excerpt<'a> {
     /// A line for each frame.
     FrameList { stream: usize },
     /// A line for each packet of these streams, with a hash of its side data. Unlike the other list, it has no flags.
-    SideData { streams: &'a [usize] },
+    SideData { streams: &'a [usize], is_mp4: bool },
     /// The first visible frames as MP4, made by an encoder with these arguments.
     Opening { stream: usize, frames: usize, encoder: &'a str },
 }
@@ -135,9 +137,11 @@ impl Excerpt<'_> {
             Self::FrameList { stream } => {
                 ("-fflags +genpts", format!("-map 0:{stream} -c copy -f framecrc"))
             }
-            Self::SideData { streams } => {
+            Self::SideData { streams, is_mp4 } => {
+                // With an edit list, ffmpeg can miss a change of the configuration.
+                let flags = if is_mp4 { "-ignore_editlist 1" } else { "-fflags +genpts" };
                 let maps = String::from_iter(streams.iter().map(|it| format!("-map 0:{it} ")));
-                ("-fflags +genpts", format!("{maps} -c copy -f framehash -hash adler32"))
+                (flags, format!("{maps} -c copy -f framehash -hash adler32"))
             }
             // The init segment of the copy says how the picture is turned.
             Self::Opening { stream, frames, encoder } => (
@@ -158,17 +162,19 @@ impl Excerpt<'_> {
 
 /// The arguments that filter a picture that is transcoded, and name its colours.
 fn picture_args(plan: &TrackPlan) -> String {
-    let mut filters = Vec::new();
+    let mut filters = Vec::from_iter(plan.edits.as_ref().map(|edits| edits.filters("")));
     if plan.codec == "av1" {
         filters.push(AV1_CUT_FILTER.to_owned());
     }
     match plan.purpose {
         Purpose::Captions => return CAPTION_CARRIER.to_owned(),
-        Purpose::Correction(Mismatch::RepeatedTimes) => {
-            filters.push(format!("setpts={}", steady_clock(&frame_seconds(plan))))
+        Purpose::Correction(mismatch) => {
+            filters.push(correct_video(
+                mismatch,
+                plan.track.fps_milli,
+                plan.coding.reordered_frames,
+            ));
         }
-        Purpose::Correction(Mismatch::MissingOffsets) => filters.push(undo_decoder_delay(plan)),
-        Purpose::Correction(_) => filters.push(KEEP_FRAMES_APART.to_owned()),
         Purpose::Playback | Purpose::PlaybackWithGaps => {}
     }
 
@@ -190,43 +196,14 @@ fn picture_args(plan: &TrackPlan) -> String {
     format!("-vf {},{} {BT709_TAGS}", filters.join(","), recolouring.filter())
 }
 
-/// The mean duration of a picture, as an expression of ffmpeg.
-fn frame_seconds(plan: &TrackPlan) -> String {
-    let fps_milli = if plan.track.fps_milli == 0 { 25_000 } else { plan.track.fps_milli };
-    format!("1000/{fps_milli}")
-}
-
-/// The expression for `setpts` or `asetpts` that makes times rise and keeps every frame. `frame` is the duration of one.
-///
-/// Register 0 has what is added to the times since the clock last started again, and register 1 the last time that was trusted.
-fn steady_clock(frame: &str) -> String {
-    // A jump ahead is believed only once a second frame confirms it.
-    let is_outlier = format!("gt(T-ld(1),max(1,10*{frame}))*eq(PREV_INT,ld(1))");
-    let follow_restart = format!("if(lt(T,ld(1)-0.5),st(0,PREV_OUTT+{frame}-T))");
-    let trusted = format!("{follow_restart};max(st(1,T)+ld(0),PREV_OUTT+min({frame}/2,0.004))");
-
-    let seconds = format!("if(N,if({is_outlier},PREV_OUTT+{frame},{trusted}),st(1,T))");
-    format!("{seconds}/TB").replace(',', r"\,").replace(';', r"\;")
-}
-
-/// The filter that times frames which have no presentation times. ffmpeg gives each the time of the packet that made the
-/// decoder release it, which is late by the frames that it holds back, and gives those at the end one time.
-fn undo_decoder_delay(plan: &TrackPlan) -> String {
-    let frame = format!("{}/TB", frame_seconds(plan));
-    let time = format!("PTS-{}*{frame}", plan.coding.reordered_frames);
-
-    let later = format!(r"if(gt({time}\,PREV_OUTPTS+{frame}/2)\,{time}\,PREV_OUTPTS+{frame})");
-    format!(r"setpts=if(N\,{later}\,PTS)")
-}
-
 /// The arguments that select the stream of a track, and mix its channels.
-fn map_args(TrackPlan { stream, mode, track, mix, purpose, .. }: &TrackPlan) -> String {
-    let filter = match purpose {
-        Purpose::Correction(_) => {
-            format!("{},asetpts={},{FOLLOW_TIMES}", mix.filter(), steady_clock("NB_SAMPLES/SR"))
-        }
-        _ => mix.filter(),
-    };
+fn map_args(TrackPlan { stream, mode, track, mix, purpose, edits, .. }: &TrackPlan) -> String {
+    let mut filters = Vec::from_iter(edits.as_ref().map(|edits| edits.filters("a")));
+    filters.push(mix.filter());
+    if let Purpose::Correction(_) = purpose {
+        filters.push(correct_audio());
+    }
+    let filter = filters.join(",");
 
     match mix {
         _ if track.kind != TrackKind::Audio || *mode != ConversionMode::Transcode => {

@@ -9,6 +9,7 @@ pub(crate) mod check;
 pub(crate) mod colours;
 pub(crate) mod convert;
 pub(crate) mod cutter;
+mod edit_list;
 pub(crate) mod excerpt;
 pub(crate) mod unplayable;
 
@@ -39,6 +40,7 @@ pub mod space;
 pub mod state;
 pub(crate) mod stored_part;
 pub mod stored_track;
+mod time_filters;
 pub mod track_plan;
 pub mod trim;
 pub(crate) mod truncation;

@@ -21,6 +21,7 @@ use vsd_core_state::meta::{
 
 use super::{
     audio_mix::AudioMix,
+    edit_list::EditList,
     pixel_tags::PixelTags,
     probe::{IMAGE_CODECS, Probe, Stream, duration_us, fps_milli},
     remux::table::SampleTable,
@@ -92,6 +93,8 @@ pub struct TrackPlan {
     /// How the video is trimmed, if at all. Determined right before the track's pass.
     pub(crate) trim: Option<Arc<Trim>>,
     pub(crate) purpose: Purpose,
+    /// The edits that filters have to apply. Such a track shares a pass only with its like.
+    pub(crate) edits: Option<EditList>,
 }
 
 /// What a stream is converted for. It decides about the filters of one that is transcoded.
@@ -511,6 +514,7 @@ impl Stream {
             pixels: PixelTags::of(self),
             trim: None,
             purpose: Purpose::Playback,
+            edits: None,
         };
         match (kind, mode) {
             (TrackKind::Subtitle, _) => {

@@ -5,13 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use vs_core::{
-    error::Failure,
-    media::boxes::{boxes, find, u32_at},
-};
+use bytes::Bytes;
+use vs_core::{error::Failure, media::boxes::boxes};
 use vsd_core_state::meta::table::Mismatch;
 
 use crate::upload::{
+    edit_list::{count_sample_entries, listed_edits},
     excerpt::{ExcerptError, read_excerpt, unfit},
     ffmpeg_args::Excerpt,
     host::{MediaHost, find_moov},
@@ -31,8 +30,10 @@ const UNREADABLE: &str = "cannot parse the list of packets from ffmpeg";
 /// The streams whose packets have to be listed.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Suspects {
-    with_several_configs: Vec<usize>,
-    with_several_edits: Vec<usize>,
+    streams: Vec<usize>,
+    is_mp4: bool,
+    may_have_several_configs: bool,
+    may_have_several_edits: bool,
 }
 
 impl Suspects {
@@ -44,20 +45,15 @@ impl Suspects {
         streams: &[usize],
     ) -> Result<Self, Failure> {
         if media.is_container(&["flv", "live_flv"]) {
-            return Ok(Self { with_several_configs: streams.to_vec(), ..Self::default() });
+            let streams = streams.to_vec();
+            return Ok(Self { streams, may_have_several_configs: true, ..Self::default() });
         }
         // A table of samples is made only of tracks with one configuration and one edit.
         if !media.is_container(&["mov"]) || media.samples.is_some() || streams.is_empty() {
             return Ok(Self::default());
         }
 
-        let mut moov = bytes::Bytes::new();
-        if let Some(index) = find_moov(host, file_bytes).await?
-            && let Ok(bytes @ ..=INDEX_BYTES_MAX) = usize::try_from(index.end - index.start)
-        {
-            moov = host.read_file(index.start, bytes).await?;
-        }
-        Ok(Self::in_index(&moov, streams))
+        Ok(Self::in_index(&read_index(host, file_bytes).await?, streams))
     }
 
     /// One track makes all streams suspects, because cover art can shift the numbers that ffmpeg gives them. So does an index
@@ -67,20 +63,20 @@ impl Suspects {
         let traks = boxes(moov).filter(|(kind, _)| kind == b"trak").map(|(_, trak)| trak);
         let traks = Vec::from_iter(traks.filter(is_played));
 
-        let if_any_has_several = |count: fn(&[u8]) -> Option<usize>| {
-            let all_have_one = traks.iter().all(|trak| count(trak).is_some_and(|count| count <= 1));
-            if all_have_one && !traks.is_empty() { Vec::new() } else { streams.to_vec() }
+        let any_may_have_several = |count: fn(&[u8]) -> Option<usize>| {
+            traks.is_empty() || traks.iter().any(|trak| count(trak).is_none_or(|count| count > 1))
         };
         Self {
-            with_several_configs: if_any_has_several(count_sample_entries),
-            with_several_edits: if_any_has_several(count_edits),
+            streams: streams.to_vec(),
+            is_mp4: true,
+            may_have_several_configs: any_may_have_several(count_sample_entries),
+            may_have_several_edits: any_may_have_several(count_edits),
         }
     }
 
     /// What counts as found if their packets cannot be listed.
     pub(crate) fn unchecked(&self) -> BTreeMap<usize, Mismatch> {
-        let streams = self.with_several_configs.iter().chain(&self.with_several_edits);
-        streams.map(|stream| (*stream, Mismatch::Unchecked)).collect()
+        self.streams.iter().map(|stream| (*stream, Mismatch::Unchecked)).collect()
     }
 
     /// Has ffmpeg list their packets. Returns the streams that a copy would get wrong.
@@ -90,42 +86,42 @@ impl Suspects {
     ) -> Result<BTreeMap<usize, Mismatch>, ExcerptError> {
         let mut found = BTreeMap::new();
 
-        let streams = &self.with_several_configs[..];
-        if !streams.is_empty() {
+        let streams = &self.streams[..];
+        if self.may_have_several_configs && !streams.is_empty() {
             let mut changes = ConfigChanges::default();
-            read_lines(host, Excerpt::SideData { streams }, |line| changes.push(line)).await?;
+            let excerpt = Excerpt::SideData { streams, is_mp4: self.is_mp4 };
+            read_lines(host, excerpt, |line| changes.push(line)).await?;
 
             let changed = changes.changed.iter().filter_map(|output| streams.get(*output));
             found.extend(changed.map(|stream| (*stream, Mismatch::ConfigChanges)));
         }
 
-        for &stream in &self.with_several_edits {
-            let mut hidden = HiddenPackets::default();
-            read_lines(host, Excerpt::FrameList { stream }, |line| hidden.push(line)).await?;
-            if hidden.follow_visible_one {
-                found.entry(stream).or_insert(Mismatch::HiddenPackets);
+        if self.may_have_several_edits {
+            for &stream in streams {
+                let mut hidden = HiddenPackets::default();
+                read_lines(host, Excerpt::FrameList { stream }, |line| hidden.push(line)).await?;
+                if hidden.follow_visible_one {
+                    found.entry(stream).or_insert(Mismatch::HiddenPackets);
+                }
             }
         }
         Ok(found)
     }
 }
 
-fn count_sample_entries(trak: &[u8]) -> Option<usize> {
-    let path = [b"mdia", b"minf", b"stbl", b"stsd"];
-    let stsd = path.into_iter().try_fold(trak, |parent, kind| find(parent, kind))?;
-    Some(u32_at(stsd, 4)? as usize)
+/// Returns the content of the `moov` of the host's file. It is empty if there is none, or if it is too long.
+pub(crate) async fn read_index(host: &impl MediaHost, file_bytes: u64) -> Result<Bytes, Failure> {
+    if let Some(index) = find_moov(host, file_bytes).await?
+        && let Ok(bytes @ ..=INDEX_BYTES_MAX) = usize::try_from(index.end - index.start)
+    {
+        return host.read_file(index.start, bytes).await;
+    }
+    Ok(Bytes::new())
 }
 
-/// Counts the edits that show something. The others only delay the track.
+/// Counts the edits that show something.
 fn count_edits(trak: &[u8]) -> Option<usize> {
-    let Some(elst) = find(trak, b"edts").and_then(|edts| find(edts, b"elst")) else {
-        return Some(0);
-    };
-
-    // An edit has a duration, a start and a rate. The start of an empty one is -1.
-    let time_bytes = if elst.first()? == &1 { 8 } else { 4 };
-    let is_empty = |edit: &[u8]| edit[time_bytes..2 * time_bytes].iter().all(|byte| *byte == 0xff);
-    Some(elst.get(8..)?.chunks_exact(2 * time_bytes + 4).filter(|edit| !is_empty(edit)).count())
+    Some(listed_edits(trak)?.iter().filter(|edit| edit.start.is_some()).count())
 }
 
 /// Passes each line of an excerpt to `take`, which returns `None` for one that it cannot parse.
@@ -216,14 +212,13 @@ mod tests {
     fn the_index_says_what_has_to_be_listed() {
         let listings = |second: Vec<u8>| {
             let suspects = Suspects::in_index(&[trak(1, &[-1, 1_024]), second].concat(), &[0, 1]);
-            [suspects.with_several_configs, suspects.with_several_edits]
-                .map(|streams| streams.len())
+            [suspects.may_have_several_configs, suspects.may_have_several_edits]
         };
 
-        assert_eq!(listings(trak(1, &[0])), [0, 0]);
-        assert_eq!(listings(trak(2, &[0])), [2, 0]);
-        assert_eq!(listings(trak(1, &[0, -1, 9_000])), [0, 2]);
-        assert_eq!(Suspects::in_index(b"", &[0]).unchecked().len(), 1);
+        assert_eq!(listings(trak(1, &[0])), [false, false]);
+        assert_eq!(listings(trak(2, &[0])), [true, false]);
+        assert_eq!(listings(trak(1, &[0, -1, 9_000])), [false, true]);
+        assert!(Suspects::in_index(b"", &[0]).may_have_several_configs);
     }
 
     #[test]
