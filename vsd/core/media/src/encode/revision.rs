@@ -226,6 +226,7 @@ impl Revision<'_> {
         for (at, (stream, old)) in source.streams.iter_mut().zip(&old.streams).enumerate() {
             if made_streams(conversion).all(|made| made != at) {
                 stream.note.clone_from(&old.note);
+                stream.corrected = old.corrected;
             }
         }
 
@@ -279,6 +280,7 @@ fn with_new_notes(old: &SourceInfo, new: SourceInfo, conversion: &Conversion) ->
     for (at, (stream, new)) in source.streams.iter_mut().zip(new.streams).enumerate() {
         if made_streams(conversion).any(|made| made == at) {
             stream.note = new.note;
+            stream.corrected = new.corrected;
         }
     }
     source

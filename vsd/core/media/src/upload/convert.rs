@@ -432,8 +432,12 @@ impl Conversion {
             plan.leave_out(track.stream, why);
         }
 
-        for made in self.made.iter().filter(|made| made.is_out_of_sync) {
-            plan.set_note(made.stream, OUT_OF_SYNC);
+        for made in &self.made {
+            if made.is_out_of_sync {
+                plan.set_note(made.stream, OUT_OF_SYNC);
+            } else if let Some(stream) = plan.source.streams.get_mut(made.stream) {
+                stream.corrected = self.mismatches.get(&made.stream).copied();
+            }
         }
 
         if self.has_main_track() {

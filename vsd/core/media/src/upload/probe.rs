@@ -259,6 +259,7 @@ impl Stream {
             channels: self.channels,
             sample_rate: self.sample_rate(),
             note: None,
+            corrected: None,
         }
     }
 

@@ -12,7 +12,7 @@ use vs_core::{
 };
 use vsd_core_state::meta::{
     TableError, View,
-    table::{AssetRecord, Mismatch, SourceStream},
+    table::{AssetRecord, SourceStream},
 };
 
 use super::{
@@ -52,9 +52,7 @@ pub fn correction_notices(asset: &AssetRecord) -> Vec<String> {
     let streams = asset.source.iter().flat_map(|source| &source.streams).enumerate();
 
     let notice = |(at, stream): (usize, &SourceStream)| {
-        let note = stream.note.as_ref()?;
-        let reason =
-            Mismatch::ALL.map(Mismatch::reason).into_iter().find(|it| note.ends_with(it))?;
+        let reason = stream.corrected?.reason();
         Some(format!(
             "{} stream {at} was transcoded, because {reason}; the original is kept",
             stream.kind

@@ -66,6 +66,8 @@ pub(super) enum Rule {
     TrackOwners,
     /// A purge is noted, so that the words of its video are erased.
     Erasure,
+    /// The description of a file says why a stream was corrected.
+    SourceDetails,
 }
 
 impl Rule {
@@ -93,7 +95,8 @@ impl Rule {
             | Self::StoppedLinks
             | Self::ClosedRepeats
             | Self::TrackOwners
-            | Self::Erasure => 26,
+            | Self::Erasure
+            | Self::SourceDetails => 26,
         }
     }
 

@@ -58,7 +58,7 @@ impl ApplyContext<'_, '_> {
             _ => return reject(Reason::OriginalNotExpected),
         };
 
-        check_source(source)?;
+        let source = self.accept_source(source)?;
         check_self_contained(std::slice::from_ref(track))?;
         self.check_original(&asset, track, sha256, bytes)?;
         self.check_new_tracks(&asset, sidecars)?;
@@ -71,8 +71,7 @@ impl ApplyContext<'_, '_> {
         asset.status = IngestStatus::Processing;
         asset.tracks = std::iter::once(track).chain(sidecars).cloned().collect();
         let names = Vec::from_iter(sidecars.iter().map(|track| track.name.clone()));
-        upload.video =
-            self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes, &names)?;
+        upload.video = self.go_live(&mut upload, &mut asset, source, sha256, bytes, &names)?;
         upload.phase = UploadPhase::Stored { sha256, bytes };
         upload.last_active = self.now;
         self.txn.put::<Uploads>(&id, &upload);
@@ -109,8 +108,7 @@ impl ApplyContext<'_, '_> {
             (UploadPhase::Stored { .. }, None) => {}
             // Making the tracks has revealed more about the streams than the probe did.
             (UploadPhase::Stored { .. }, Some(source)) => {
-                check_source(source)?;
-                asset.source = Some(source.clone());
+                asset.source = Some(self.accept_source(source)?);
             }
             // Without an original, the asset goes live only now (DUR-1).
             (UploadPhase::Received { sha256, bytes }, Some(source))
@@ -118,12 +116,12 @@ impl ApplyContext<'_, '_> {
             {
                 let sha256 = *sha256;
                 let bytes = *bytes;
-                check_source(source)?;
+                let source = self.accept_source(source)?;
                 if let Some(duplicate) = self.find_duplicate(&sha256, &upload)? {
                     return self.end_as_duplicate(upload, duplicate);
                 }
                 upload.video =
-                    self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes, sidecars)?;
+                    self.go_live(&mut upload, &mut asset, source, sha256, bytes, sidecars)?;
             }
             _ => return reject(Reason::NotCommittable),
         }
@@ -155,7 +153,7 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::OriginalNotExpected);
         }
 
-        check_source(source)?;
+        let source = self.accept_source(source)?;
         self.check_original(&asset, original, sha256, bytes)?;
         asset.tracks = vec![original.clone()];
         self.check_new_tracks(&asset, played)?;
@@ -168,9 +166,20 @@ impl ApplyContext<'_, '_> {
             return self.end_as_duplicate(upload, duplicate);
         }
         asset.status = IngestStatus::Ready;
-        upload.video =
-            self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes, sidecars)?;
+        upload.video = self.go_live(&mut upload, &mut asset, source, sha256, bytes, sidecars)?;
         self.finish_upload(upload, asset)
+    }
+
+    /// Checks the description of a file. Returns it without the fields that a node of the cluster may not know, so that an
+    /// upload need not wait for the end of an upgrade.
+    pub(super) fn accept_source(&self, source: &SourceInfo) -> Result<SourceInfo, ApplyError> {
+        check_source(source)?;
+
+        let mut source = source.clone();
+        if !self.view().follows(Rule::SourceDetails)? {
+            source.streams.iter_mut().for_each(|stream| stream.corrected = None);
+        }
+        Ok(source)
     }
 
     /// Refuses a track that is not the received file, or does not match its parts.

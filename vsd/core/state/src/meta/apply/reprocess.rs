@@ -8,10 +8,7 @@
 
 use vs_core::{id::AssetId, manifest::Track, media::captions::CAPTIONS_JOB};
 
-use super::{
-    context::{ApplyContext, ApplyError, ApplyResult, reject},
-    publish::check_source,
-};
+use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
 use crate::meta::{
     command::TrackReplacement,
     table::{
@@ -43,7 +40,7 @@ impl ApplyContext<'_, '_> {
             return Ok(Response::Done);
         }
         let (old, lease) = self.require_track_writer(*id, *version)?;
-        check_source(source)?;
+        let source = self.accept_source(source)?;
 
         let mut asset = self.with_tracks(&old, replacement)?;
         // Tracks that are made from the file now must not count as added.
@@ -52,7 +49,7 @@ impl ApplyContext<'_, '_> {
             old.track(name).map(|it| it.sha256) == asset.track(name).map(|it| it.sha256)
         });
         self.change_owners_in(&mut asset, |stored| *stored = owners)?;
-        asset.source = Some(source.clone());
+        asset.source = Some(source);
         asset.status = IngestStatus::Ready;
 
         if let Some(job) = lease.job {

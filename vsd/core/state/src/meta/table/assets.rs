@@ -165,6 +165,9 @@ pub struct SourceStream {
     /// Why the stream did not become a track, or how it was changed.
     #[serde(default)]
     pub note: Option<String>,
+    /// The fault of a copy for which the stream was transcoded. None before command version 26.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub corrected: Option<Mismatch>,
 }
 
 impl SourceStream {

@@ -21,16 +21,7 @@ pub enum Mismatch {
 }
 
 impl Mismatch {
-    pub const ALL: [Self; 6] = [
-        Self::ConfigChanges,
-        Self::HiddenPackets,
-        Self::RepeatedTimes,
-        Self::MissingOffsets,
-        Self::AudioDrift,
-        Self::Unchecked,
-    ];
-
-    /// The reason for users. It ends the stored note of a stream that was transcoded for it, by which notices find it again.
+    /// The reason for users.
     #[must_use]
     pub fn reason(self) -> &'static str {
         match self {

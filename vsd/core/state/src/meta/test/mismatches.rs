@@ -12,7 +12,15 @@ use crate::{
 
 /// What `golden/commands-v26-checks.bin` holds.
 pub(super) fn entries() -> Vec<CommandEntry> {
-    let found = Mismatch::ALL.map(|mismatch| TrackMismatch { track: content_hash(1), mismatch });
+    let found = [
+        Mismatch::ConfigChanges,
+        Mismatch::HiddenPackets,
+        Mismatch::RepeatedTimes,
+        Mismatch::MissingOffsets,
+        Mismatch::AudioDrift,
+        Mismatch::Unchecked,
+    ];
+    let found = found.map(|mismatch| TrackMismatch { track: content_hash(1), mismatch });
     let commands = [require_original(), checked(AssetId(1), &found)];
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
 }
