@@ -7,7 +7,7 @@
 //! has the same bytes, or after the original was derived or stored again with the right SHA-256.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     sync::{
         Arc,
         atomic::{AtomicU64, Ordering::Relaxed},
@@ -77,6 +77,7 @@ pub(super) struct Attempts {
     cuts_gaps: bool,
     /// The streams that have failed their check, which may show just as late.
     mismatches: BTreeMap<usize, Mismatch>,
+    unfilled_streams: BTreeSet<usize>,
 }
 
 /// Does a reprocess or probe job, and commits its result.
@@ -130,11 +131,13 @@ async fn make_tracks<W: MediaHost>(
     let wanted = revision.tracks_to_make(&plan, attempts.failed > 0);
     attempts.mismatches.extend(revision.mismatches(&plan));
     let mut conversion = Conversion::of_some(wanted, plan);
+    conversion.unfilled_streams.clone_from(&attempts.unfilled_streams);
     conversion.correct(writer.host, &attempts.mismatches);
 
     let ended = conversion.run(writer, original.bytes, Until::End).await;
     attempts.cuts_gaps = !conversion.media.keeps_gaps;
     attempts.mismatches.extend(&conversion.mismatches);
+    attempts.unfilled_streams.clone_from(&conversion.unfilled_streams);
 
     ended.map_err(|stopped| match stopped {
         Interruption::Failed(failure) => failure,

@@ -6,7 +6,11 @@
 //! A kill says nothing about the file, so it costs no single track. The first kill interrupts the
 //! conversion, and the second abandons it as a whole.
 
-use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
 
 use futures::FutureExt;
 use vs_core::{
@@ -25,7 +29,7 @@ use super::{
     host::{MediaHost, ProcessError, ProcessingStage, UploadEvent, unless_cancelled},
     pass::{FinishedTrack, PassError, PassOutcome, TrackMaker, run_pass},
     remux::timeline::may_be_ordinary,
-    track_plan::{MediaPlan, OUT_OF_SYNC, TrackPlan},
+    track_plan::{MediaPlan, OUT_OF_SYNC, Purpose, TrackPlan},
     unplayable::Unplayable,
     writer::TrackWriter,
 };
@@ -64,6 +68,8 @@ pub(crate) struct Conversion {
     is_source_checked: bool,
     /// The streams that have failed their check.
     pub(crate) mismatches: BTreeMap<usize, Mismatch>,
+    /// The audio streams with a gap that ffmpeg has failed to fill.
+    pub(crate) unfilled_streams: BTreeSet<usize>,
     restarts: u32,
     was_killed: bool,
     /// Why no track is made, after ffmpeg was killed twice.
@@ -90,6 +96,7 @@ impl Conversion {
             media,
             is_source_checked: false,
             mismatches: BTreeMap::new(),
+            unfilled_streams: BTreeSet::new(),
             restarts: 0,
             was_killed: false,
             abandoned: None,
@@ -206,7 +213,10 @@ impl Conversion {
         mismatch: Mismatch,
     ) -> TrackPlan {
         self.mismatches.insert(plan.stream, mismatch);
-        let corrected = plan.corrected(mismatch);
+        let mut corrected = plan.corrected(mismatch);
+        if self.unfilled_streams.contains(&corrected.stream) {
+            corrected.purpose = Purpose::PlaybackWithGaps;
+        }
         self.announce_fallback(host, &corrected, mismatch.reason());
         corrected
     }
@@ -476,6 +486,9 @@ impl Conversion {
             let next = plan.clone().fallback(error == TrackError::HiddenStart);
             let is_unusable = matches!(error, TrackError::Unusable(_));
             if !is_unusable && let Some(next) = next {
+                if next.purpose == Purpose::PlaybackWithGaps {
+                    self.unfilled_streams.insert(next.stream);
+                }
                 self.announce_fallback(host, &next, &why);
                 again.push(next);
             } else {
