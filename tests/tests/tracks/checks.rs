@@ -36,6 +36,8 @@ const SAMPLES_PER_MS: usize = 8;
 const TOLERANCE_MS: usize = 64;
 const STRETCHED_TOLERANCE_MS: usize = 130;
 const FLV_HEADER_BYTES: usize = 13;
+/// Where an `hvcC` has the number of its lists of parameter sets.
+const ARRAY_COUNT_AT: usize = 22;
 /// Where `tests/fixtures/make-unchecked-tracks.sh` has run its node.
 const FIXTURE_ADDR: &str = "127.94.17.10:17942";
 
@@ -401,14 +403,15 @@ fn the_default_video_track_plays() {
     assert_eq!(column(&library.tracks("film", "video"), "name"), json!(["v1", "v0"]));
 }
 
+/// How many kinds of parameter sets the header of a video's HEVC track has.
+fn parameter_set_kinds(library: &Library, video: &str) -> u8 {
+    let track = fs::read(library.tools().download_track(video, "v0")).expect("it is readable");
+    let trak = find(&track, b"moov").and_then(|moov| find(moov, b"trak"));
+    trak.and_then(|trak| find_in_visual_entry(trak, b"hvcC")).expect("it is HEVC")[ARRAY_COUNT_AT]
+}
+
 #[test]
 fn hevc_gets_the_parameter_sets_of_its_frames_into_its_header() {
-    const ARRAY_COUNT_AT: usize = 22;
-    let config_of = |file: &[u8]| {
-        let trak = find(file, b"moov").and_then(|moov| find(moov, b"trak"));
-        trak.and_then(|trak| find_in_visual_entry(trak, b"hvcC")).expect("it is HEVC").to_vec()
-    };
-
     let library = Library::start();
     let hevc = "-c:v libx265 -preset ultrafast -x265-params log-level=none:repeat-headers=1";
     library.ffmpeg(&format!("-f lavfi -i testsrc2=s=64x64:r=5:d=2 {hevc}"), "inband.mp4");
@@ -419,8 +422,7 @@ fn hevc_gets_the_parameter_sets_of_its_frames_into_its_header() {
 
     library.upload(&["inband.mp4"]);
 
-    let track = fs::read(library.tools().download_track("inband", "v0")).expect("it is readable");
-    assert_eq!(config_of(&track)[ARRAY_COUNT_AT], 3);
+    assert_eq!(parameter_set_kinds(&library, "inband"), 3);
     assert_eq!(transcoded(&library, "inband"), json!([null]));
 }
 
@@ -438,6 +440,9 @@ fn videos_of_an_earlier_release_are_checked_and_then_corrected_or_named() {
     poll_slowly("the corrections", || {
         (source_of("Joined", "video") == "h264" && source_of("Gap", "audio") == "aac").then_some(())
     });
+    poll_slowly("the default video track", || {
+        (column(&library.tracks("Angles", "video"), "name") == json!(["v1", "v0"])).then_some(())
+    });
     poll_slowly("the last video to be named", || {
         vsctl(tools, "status")
             .to_string()
@@ -450,7 +455,10 @@ fn videos_of_an_earlier_release_are_checked_and_then_corrected_or_named() {
 
     assert_eq!(source_of("Gap", "video"), json!(null));
     assert_eq!(transcoded(&library, "Healthy"), json!([null, null]));
-    assert_eq!(jobs(tools, "probe").expect("they are listed").len(), 2);
+    poll_slowly("the header", || (parameter_set_kinds(&library, "Inband") == 3).then_some(()));
+    assert_eq!(source_of("Inband", "video"), json!(null));
+    assert_eq!(transcoded(&library, "Angles"), json!([null, null]));
+    assert_eq!(jobs(tools, "probe").expect("they are listed").len(), 4);
 
     must(tools, "download Gap gap.mkv");
     assert_eq!(sha256_of(&library.read("gap.mkv")), text(&tools.show("Gap")["sha256"]));

@@ -1,6 +1,7 @@
 //! The format of the picture.
 
 use bytes::{Buf, BufMut, Bytes};
+use vs_core::media::boxes::{find, find_in_visual_entry};
 use vsd_core_state::stream_format::{VideoCodec, VideoFormat};
 
 use super::{nal, picture_size};
@@ -88,9 +89,15 @@ pub(crate) fn has_all_parameter_sets(codec: VideoCodec, config: &[u8]) -> bool {
 }
 
 /// Whether the content of an `hvcC` is empty, or misses a kind of parameter set.
-pub(crate) fn is_hevc_config_incomplete(config: &[u8]) -> bool {
+fn is_hevc_config_incomplete(config: &[u8]) -> bool {
     let is_readable = parameter_sets(VideoCodec::Hevc, config).is_some();
     config.is_empty() || (is_readable && !has_all_parameter_sets(VideoCodec::Hevc, config))
+}
+
+/// Returns the content of the `hvcC` of an init segment, if that misses parameter sets.
+pub(crate) fn incomplete_hevc_config(init: &[u8]) -> Option<&[u8]> {
+    let trak = find(find(init, b"moov")?, b"trak")?;
+    find_in_visual_entry(trak, b"hvcC").filter(|config| is_hevc_config_incomplete(config))
 }
 
 /// Returns the content of an `hvcC` with the parameter sets that it misses, if this keyframe has them.

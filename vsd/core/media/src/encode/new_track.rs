@@ -35,7 +35,7 @@ use crate::{
     upload::{
         host::{TrackHost, UploadEvent},
         sidecar::{Sidecar, sidecar_tracks},
-        stored_part::StoredPart,
+        stored_part::read_track,
         writer::{ChunkedSegment, ReplicaCheck, TrackWriter, WriteTarget},
     },
 };
@@ -113,22 +113,10 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
     ) -> BoxStream<'b, Result<Bytes, Failure>> {
         self.bytes_total.store(track.bytes, Relaxed);
 
-        let load = move |no| async move {
-            let purged = || Failure::new(ErrorCode::MediaRejected, "the video was purged");
-            let head = self.asset.clone().into_head().ok_or_else(purged)?;
-            let stored = Arc::new(StoredPart::load(self.writer.host.0, &head, track, no).await?);
-
-            let chunks = stored.part.segments.iter().flat_map(|segment| segment.chunks.clone());
-            let read = stream::iter(Vec::from_iter(chunks)).then(move |chunk| {
-                let stored = Arc::clone(&stored);
-                async move { stored.read(&chunk).await }
-            });
-            Ok::<_, Failure>(read.boxed())
-        };
         let count = |chunk: &Bytes| {
             self.bytes_done.fetch_add(chunk.len() as u64, Relaxed);
         };
-        stream::iter(0..track.parts.len()).then(load).try_flatten().inspect_ok(count).boxed()
+        read_track(self.writer.host.0, &self.asset, track).inspect_ok(count).boxed()
     }
 
     /// Keeps the lease while the track is written, and commits it. Fails with `Fenced` once the

@@ -58,7 +58,9 @@ impl Revision<'_> {
             let old = self.asset.track(&planned.track.name);
             let is_wanted = match (old, self.scope) {
                 (old, Scope::Mismatched) => {
-                    old.is_some_and(|old| self.asset.mismatch_of(old).is_some())
+                    // The default track needs only another place among the tracks.
+                    let mismatch = old.and_then(|old| self.asset.mismatch_of(old));
+                    mismatch.is_some_and(|mismatch| mismatch != Mismatch::NotDefault)
                 }
                 // Only its bytes can tell whether such a track is the file's own.
                 (Some(old), _) if old.may_be_added() => {
@@ -80,10 +82,11 @@ impl Revision<'_> {
         wanted
     }
 
-    /// The streams whose stored tracks have failed the background check.
+    /// The streams that have to be transcoded, because their stored tracks have failed the background check.
     pub(super) fn mismatches(&self, plan: &MediaPlan) -> BTreeMap<usize, Mismatch> {
         let mismatch_of = |planned: &TrackPlan| {
-            Some((planned.stream, self.asset.mismatch_of(self.asset.track(&planned.track.name)?)?))
+            let mismatch = self.asset.mismatch_of(self.asset.track(&planned.track.name)?)?;
+            mismatch.needs_transcoding().then_some((planned.stream, mismatch))
         };
         plan.tracks.iter().filter_map(mismatch_of).collect()
     }

@@ -13,12 +13,12 @@ use std::{
     time::Duration,
 };
 
-use futures::FutureExt;
+use futures::{FutureExt, TryStreamExt};
 use vs_core::{
-    error::{ErrorCode, Failure},
+    error::Failure,
     hash::Hash,
     id::AssetId,
-    manifest::Track,
+    manifest::{Track, TrackKind},
     media::{
         mp4::{Header, Mp4Piece, Splitter},
         rendition::Rendition,
@@ -35,11 +35,15 @@ use super::{
     renditions::encoder_host::EncoderHost,
     reprocess::{Originals, StoredOriginal},
 };
-use crate::upload::{
-    check::{source::Suspects, track::TrackCheck},
-    excerpt::ExcerptError,
-    host::{MediaHost, ProcessError},
-    stored_part::StoredPart,
+use crate::{
+    codec::video::incomplete_hevc_config,
+    upload::{
+        check::{source::Suspects, track::TrackCheck},
+        excerpt::ExcerptError,
+        host::{MediaHost, ProcessError},
+        stored_part::read_track,
+        track_plan::MediaPlan,
+    },
 };
 
 /// Assets that are looked at between two pauses.
@@ -97,9 +101,24 @@ fn is_due(asset: &AssetRecord) -> bool {
     asset.state == AssetState::Live && asset.needs_check() && !asset.needs_probe() && is_on_nodes
 }
 
+fn is_rendition(track: &Track) -> bool {
+    Rendition::from_name(&track.name).is_some()
+}
+
 fn is_copied(track: &Track) -> bool {
-    let is_rendition = Rendition::from_name(&track.name).is_some();
-    track.kind.is_audio_or_video() && track.transcoded_from.is_none() && !is_rendition
+    track.kind.is_audio_or_video() && track.transcoded_from.is_none() && !is_rendition(track)
+}
+
+/// The video tracks that were made from streams of the file. The first one plays.
+fn videos_of_file(asset: &AssetRecord) -> impl Iterator<Item = &Track> {
+    asset.tracks.iter().filter(|track| track.kind == TrackKind::Video && !is_rendition(track))
+}
+
+/// Returns the video track that plays, if the asset also has the one that should.
+fn wrong_video<'a>(asset: &'a AssetRecord, media: &MediaPlan) -> Option<&'a Track> {
+    let default = media.tracks.iter().find(|plan| plan.track.kind == TrackKind::Video)?;
+    let default = asset.track(&default.track.name)?;
+    videos_of_file(asset).next().filter(|playing| playing.name != default.name)
 }
 
 struct Checker<'a, N, O> {
@@ -115,7 +134,8 @@ impl<N: NodeHost, O: Originals> Checker<'_, N, O> {
 
         let mut found = self.check_original(&asset).boxed().await?;
         for track in asset.tracks.iter().filter(|track| is_copied(track)) {
-            if !found.contains_key(&track.sha256)
+            // Any correction of a video also puts its tracks in order, so the worse fault counts.
+            if !found.get(&track.sha256).is_some_and(|mismatch| mismatch.needs_transcoding())
                 && let Some(mismatch) = self.check_track(&asset, track).boxed().await?
             {
                 found.insert(track.sha256, mismatch);
@@ -131,13 +151,14 @@ impl<N: NodeHost, O: Originals> Checker<'_, N, O> {
         &self,
         asset: &AssetRecord,
     ) -> Result<BTreeMap<Hash, Mismatch>, Failure> {
-        if asset.original().is_none() || !asset.tracks.iter().any(is_copied) {
+        let has_choice = videos_of_file(asset).count() > 1;
+        if asset.original().is_none() || !(has_choice || asset.tracks.iter().any(is_copied)) {
             return Ok(BTreeMap::new());
         }
 
         let bytes_read = Arc::new(AtomicU64::new(0));
         let host = self.originals.open(asset, bytes_read.clone()).await?;
-        let found = check_streams(&host, asset).await;
+        let found = check_file(&host, asset).await;
 
         // ffmpeg would count as stalled if its reads waited, so the pause follows them.
         self.pause_for(bytes_read.load(Relaxed)).await;
@@ -149,30 +170,26 @@ impl<N: NodeHost, O: Originals> Checker<'_, N, O> {
         asset: &AssetRecord,
         track: &Track,
     ) -> Result<Option<Mismatch>, Failure> {
-        let purged = || Failure::new(ErrorCode::NotFound, "the video was purged");
-        let head = asset.clone().into_head().ok_or_else(purged)?;
         let header =
             Header::of_init(&track.init).ok_or_else(|| invalid("a track has no header"))?;
         let Some(mut check) = TrackCheck::new(track, &track.init, &header) else { return Ok(None) };
 
         let mut splitter = Splitter::default();
         splitter.push(&track.init).map_err(invalid)?;
-        for no in 0..track.parts.len() {
-            let stored = StoredPart::load(self.node, &head, track, no).await?;
-            for chunk in stored.part.segments.iter().flat_map(|segment| &segment.chunks) {
-                let bytes = stored.read(chunk).await?;
-                for piece in splitter.push(&bytes).map_err(invalid)? {
-                    let Mp4Piece::Fragment(fragment) = piece else { continue };
-                    check.push(&fragment.samples(&header).unwrap_or_default());
-                }
-
-                self.pause_for(bytes.len() as u64).await;
-                if check.mismatch.is_some() {
-                    return Ok(check.mismatch);
-                }
+        let mut chunks = read_track(self.node, asset, track);
+        while check.mismatch.is_none()
+            && let Some(bytes) = chunks.try_next().await?
+        {
+            for piece in splitter.push(&bytes).map_err(invalid)? {
+                let Mp4Piece::Fragment(fragment) = piece else { continue };
+                check.push(&fragment.samples(&header).unwrap_or_default());
             }
+            self.pause_for(bytes.len() as u64).await;
         }
-        Ok(None)
+
+        let header_fault =
+            incomplete_hevc_config(&track.init).map(|_| Mismatch::MissingParameterSets);
+        Ok(check.mismatch.or(header_fault))
     }
 
     /// Waits for as long as reading so many bytes may take.
@@ -182,8 +199,8 @@ impl<N: NodeHost, O: Originals> Checker<'_, N, O> {
     }
 }
 
-/// Checks those streams of the host's file that are copied in this asset.
-async fn check_streams(
+/// Compares the host's file with the tracks of this asset.
+async fn check_file(
     host: &impl MediaHost,
     asset: &AssetRecord,
 ) -> Result<BTreeMap<Hash, Mismatch>, Failure> {
@@ -213,5 +230,8 @@ async fn check_streams(
         Err(ExcerptError::Process(error)) => return Err(error.into()),
         Err(ExcerptError::Interrupted(failure)) => return Err(failure),
     };
-    Ok(found.into_iter().map(|(stream, mismatch)| (copies[&stream], mismatch)).collect())
+
+    let order = wrong_video(asset, &media).map(|track| (track.sha256, Mismatch::NotDefault));
+    let found = found.into_iter().map(|(stream, mismatch)| (copies[&stream], mismatch));
+    Ok(order.into_iter().chain(found).collect())
 }

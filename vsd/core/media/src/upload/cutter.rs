@@ -6,7 +6,7 @@ use bytes::{Bytes, BytesMut};
 use vs_core::{
     manifest::TrackKind,
     media::{
-        boxes::{find, find_in_visual_entry},
+        boxes::find,
         mp4::{Fragment, Header, Mp4Piece, Sample, Splitter},
     },
     subtitles,
@@ -22,7 +22,7 @@ use super::{
 use crate::{
     codec::{
         captions::{CaptionDetector, codec_with_captions},
-        video::{completed_hevc_config, is_hevc_config_incomplete},
+        video::{completed_hevc_config, incomplete_hevc_config},
     },
     frames::init_edit::with_codec_config,
 };
@@ -251,11 +251,7 @@ impl<'a> Cutter<'a> {
 
     /// An `hvc1` track must have its parameter sets in its header, but the file may have them only in its frames.
     fn complete_hevc_config(&mut self, samples: &[Sample]) -> Result<(), TrackError> {
-        let trak = find(&self.init, b"moov").and_then(|moov| find(moov, b"trak"));
-        let config = trak.and_then(|trak| find_in_visual_entry(trak, b"hvcC"));
-        let Some(config) = config.filter(|config| is_hevc_config_incomplete(config)) else {
-            return Ok(());
-        };
+        let Some(config) = incomplete_hevc_config(&self.init) else { return Ok(()) };
 
         let completed = samples.first().and_then(|it| completed_hevc_config(config, &it.data));
         let init = completed.and_then(|config| with_codec_config(&self.init, b"hvcC", &config));

@@ -519,6 +519,13 @@ impl AssetRecord {
     #[must_use]
     pub fn mismatch_of(&self, track: &Track) -> Option<Mismatch> {
         let found = self.mismatches.as_ref()?.iter().find(|it| it.track == track.sha256)?;
+        let is_reordered = || {
+            let playing = self.tracks.iter().find(|track| track.kind == TrackKind::Video);
+            playing.is_some_and(|playing| playing.name != track.name)
+        };
+        if found.mismatch == Mismatch::NotDefault && is_reordered() {
+            return None;
+        }
         Some(found.mismatch)
     }
 

@@ -18,6 +18,10 @@ pub enum Mismatch {
     AudioDrift,
     /// The packets of a stream that may have one of these faults could not be listed.
     Unchecked,
+    /// The header of an `hvc1` track misses parameter sets.
+    MissingParameterSets,
+    /// The track is the video that plays, although the file marks another one as its default.
+    NotDefault,
 }
 
 impl Mismatch {
@@ -31,7 +35,15 @@ impl Mismatch {
             Self::MissingOffsets => "its reordered frames have no presentation times",
             Self::AudioDrift => "its length does not agree with its timestamps",
             Self::Unchecked => "its packets could not be checked",
+            Self::MissingParameterSets => "its header has no parameter sets",
+            Self::NotDefault => "the file's default is another video track",
         }
+    }
+
+    /// Whether a new copy would have the same fault.
+    #[must_use]
+    pub fn needs_transcoding(self) -> bool {
+        !matches!(self, Self::MissingParameterSets | Self::NotDefault)
     }
 }
 
