@@ -36,6 +36,9 @@ struct ChosenFile {
     /// The media type, if the client knows one.
     #[serde(default)]
     media_type: String,
+    /// The keys of the JSON object in the file. Without them, a file such as `beach.mp4.json` counts as Google Takeout's.
+    #[serde(default)]
+    json_keys: Option<Vec<String>>,
 }
 
 /// All numbers are positions in the list of files.
@@ -90,6 +93,7 @@ pub(crate) async fn plan(body: Body) -> Reply {
         path: file.path.into(),
         bytes: file.bytes,
         has_video_type: file.media_type.starts_with("video/"),
+        json_keys: file.json_keys,
     }));
     let UploadPlan { videos, groups, left_out, exports } =
         tokio::task::block_in_place(|| UploadPlan::of(&files, all_files));

@@ -19,7 +19,7 @@ use super::{
         lowercase_extension,
     },
     litter::is_litter_folder,
-    takeout::{distinctive_json_names, is_takeout_name},
+    takeout::{distinctive_json_names, has_takeout_keys, is_takeout_name},
 };
 
 #[derive(Clone, Debug)]
@@ -29,6 +29,8 @@ pub struct ListedFile {
     pub bytes: u64,
     /// Whether the user's system takes the file for a video.
     pub has_video_type: bool,
+    /// The keys of the JSON object in the file, if the client has read one.
+    pub json_keys: Option<Vec<String>>,
 }
 
 /// A video and its companions, each as its position in the list.
@@ -62,8 +64,9 @@ impl ListedFile {
         self.folder().iter().next().map_or(Path::new(""), Path::new)
     }
 
-    /// Returns the file if it is the JSON of Google Takeout or of `vsctl export`, or that JSON of a video if it is among `paths`.
-    fn json_of_export(&self, paths: &BTreeMap<&PathBuf, usize>) -> Option<PathBuf> {
+    /// Returns the file if it is the JSON of Google Takeout or of `vsctl export`, or a JSON of this video that is among
+    /// `suspects`.
+    fn json_of_export(&self, suspects: &BTreeSet<&PathBuf>) -> Option<PathBuf> {
         let name = self.path.file_name().unwrap_or_default().to_string_lossy();
         if is_takeout_name(&name) || name.ends_with(EXPORTED_JSON_ENDING) {
             return Some(self.path.clone());
@@ -73,10 +76,13 @@ impl ListedFile {
         }
 
         let names = distinctive_json_names(&name);
-        names
-            .iter()
-            .map(|json| self.path.with_file_name(json))
-            .find(|json| paths.contains_key(json))
+        names.iter().map(|json| self.path.with_file_name(json)).find(|json| suspects.contains(json))
+    }
+
+    /// Whether it is a JSON file, and nothing shows that another program than Takeout has written it.
+    fn may_be_takeout_json(&self) -> bool {
+        self.path.to_string_lossy().ends_with(".json")
+            && self.json_keys.as_deref().is_none_or(has_takeout_keys)
     }
 
     /// The top folder is not among these. It was chosen on purpose, whatever it is called.
@@ -122,11 +128,13 @@ impl UploadPlan {
         let listings = listings_of(positions.keys().map(|path| path.as_path()));
 
         let has_json = positions.keys().any(|path| path.to_string_lossy().ends_with(".json"));
+        let suspects = shown.iter().map(|at| &files[*at]).filter(|file| file.may_be_takeout_json());
+        let suspects = BTreeSet::from_iter(suspects.map(|file| &file.path));
         let mut exports = BTreeMap::new();
         for file in shown.iter().map(|at| &files[*at]) {
             if has_json
                 && !exports.contains_key(file.chosen_folder())
-                && let Some(json) = file.json_of_export(&positions)
+                && let Some(json) = file.json_of_export(&suspects)
             {
                 exports.insert(file.chosen_folder().to_owned(), json);
             }
@@ -241,6 +249,7 @@ mod tests {
                 path: path.into(),
                 bytes: 1,
                 has_video_type: false,
+                json_keys: None,
             })),
             false,
         )
@@ -302,6 +311,25 @@ mod tests {
     #[test]
     fn the_json_of_other_programs_makes_no_export() {
         assert!(plan(&["d/a.mp4", "d/a.json", "d/a.info.json"]).exports.is_empty());
+    }
+
+    #[test]
+    fn the_keys_of_a_json_decide_unless_its_name_does() {
+        let is_export = |json: &str, key: &str| {
+            let listed = |path: &str, json_keys| ListedFile {
+                path: path.into(),
+                bytes: 1,
+                has_video_type: false,
+                json_keys,
+            };
+            let files = [listed("d/a.mp4", None), listed(json, Some(vec![key.to_owned()]))];
+            !UploadPlan::of(&files, false).exports.is_empty()
+        };
+
+        assert!(!is_export("d/a.mp4.json", "title"));
+        assert!(is_export("d/a.mp4.json", "photoTakenTime"));
+        assert!(is_export("d/a.mp4.json", "inLockedFolder"));
+        assert!(is_export("d/a.mp4.v-stack.json", "title"));
     }
 
     #[test]

@@ -79,6 +79,12 @@ pub fn is_takeout_name(file_name: &str) -> bool {
     stem.rfind(SHORTEST).is_some_and(|at| SUFFIX.starts_with(&stem[at..]))
 }
 
+/// Whether a JSON object with these keys may be Takeout's, and so may say that its video was hidden.
+#[must_use]
+pub fn has_takeout_keys(keys: &[String]) -> bool {
+    keys.iter().any(|key| ["photoTakenTime", "trashed", "inLockedFolder"].contains(&key.as_str()))
+}
+
 /// Whether the name of a file is so long that its JSON has only the start of it, which other files may have too.
 #[must_use]
 pub fn may_share_json(file_name: &str) -> bool {

@@ -21,6 +21,7 @@ import { request } from './requests.js';
 
 export const FILES_MAX = 10_000;
 const DEPTH_MAX = 32;
+const JSON_BYTES_MAX = 1 << 20;
 /** The library would leave these folders out, and they may be huge or unreadable. */
 const SYSTEM_FOLDERS = need('#drop', HTMLElement).dataset.systemFolders?.split('/') ?? [];
 
@@ -84,12 +85,45 @@ async function collect(entry, found, withHidden) {
 }
 
 /**
+ * Returns the keys of the JSON object in a file, or nothing if it cannot be read as one.
+ *
+ * @param {File} file
+ * @returns {Promise<string[] | undefined>}
+ */
+async function jsonKeysOf(file) {
+  if (!file.name.endsWith('.json') || file.size > JSON_BYTES_MAX) return undefined;
+  try {
+    const json = JSON.parse(await file.text());
+    return Array.isArray(json) ? [] : Object.keys(json);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
  * @param {Chosen[]} chosen
  * @param {boolean} allFiles
  * @returns {Promise<Plan>}
  */
 export async function sortOut(chosen, allFiles) {
   const files = chosen.map(({ file, path }) => ({ path, bytes: file.size, media_type: file.type }));
+  const byNames = await fetchPlan(chosen, files, allFiles);
+  if (byNames.exports.length === 0) return byNames;
+
+  // Other programs name their JSON files as Takeout does. Reading them takes time, so only a refusal is worth it.
+  const described = [];
+  for (const [at, file] of files.entries())
+    described.push({ ...file, json_keys: await jsonKeysOf(chosen[at].file) });
+  return fetchPlan(chosen, described, allFiles).catch(() => byNames);
+}
+
+/**
+ * @param {Chosen[]} chosen
+ * @param {object[]} files What the library is told of each of them.
+ * @param {boolean} allFiles
+ * @returns {Promise<Plan>}
+ */
+async function fetchPlan(chosen, files, allFiles) {
   const response = await request('/upload/plan', {
     method: 'POST',
     headers: { 'Content-Type': 'application/json' },

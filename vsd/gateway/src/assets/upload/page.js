@@ -182,7 +182,7 @@ function refusalOfExport(json) {
     : 'These files were';
   return (
     `${subject} left out, because “${json}” looks like a file of an export, which may set who can see ` +
-    'its videos. If it is not, move such files away. Otherwise upload from a terminal: vsctl upload -r FOLDER'
+    'its videos. Upload it from a terminal: vsctl upload -r FOLDER'
   );
 }
 
