@@ -8,8 +8,6 @@ const CREDITS_MS_MAX: u64 = 5 * 60_000;
 const GLANCE_MS_MAX: u64 = 5_000;
 /// Whoever plays for less than this, away from where they had left a video, has looked something up.
 const LOOKUP_MS_MAX: u64 = 30_000;
-/// The preference for no subtitles but forced ones.
-pub const SUBTITLES_OFF: &str = "off";
 
 /// Whether at most a tenth of the video is left, and at most five minutes.
 #[must_use]
@@ -36,6 +34,6 @@ pub fn lookup_ms_max(duration_ms: u64) -> u64 {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Languages {
     pub audio: Option<String>,
-    /// This may also be [`SUBTITLES_OFF`].
+    /// This may also be [`SUBTITLES_OFF`](vs_core::media::choice::SUBTITLES_OFF).
     pub subtitles: Option<String>,
 }

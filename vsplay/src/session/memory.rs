@@ -7,9 +7,9 @@ use vs_client::rpc;
 use vs_core::{
     id::VideoId,
     manifest::{Track, TrackKind},
-    media::choice::TrackChoice,
+    media::choice::{SUBTITLES_OFF, TrackChoice},
 };
-use vs_library::watching::{Languages, SUBTITLES_OFF, lookup_ms_max};
+use vs_library::watching::{Languages, lookup_ms_max};
 use vs_wire::v1;
 
 use crate::{

@@ -9,6 +9,8 @@ use std::fmt;
 use super::{details::TrackFlag, language::LanguageTag, menu::audio_rank, rendition::Rendition};
 use crate::manifest::{Track, TrackKind};
 
+/// The preference for no subtitles but forced ones.
+pub const SUBTITLES_OFF: &str = "off";
 const NO_LANGUAGE: &str = "und";
 const PRIVATE_SUBTAGS: &str = "-x-";
 
@@ -113,7 +115,10 @@ impl TrackChoice {
 /// Returns the position of the track that a remembered choice means. Anything else, such as `off`, means none.
 #[must_use]
 pub fn pick_remembered(tracks: &[Track], kind: TrackKind, choice: Option<&str>) -> Option<usize> {
-    choice.filter(|choice| *choice != "off").and_then(TrackChoice::parse)?.pick(tracks, kind)
+    choice
+        .filter(|choice| *choice != SUBTITLES_OFF)
+        .and_then(TrackChoice::parse)?
+        .pick(tracks, kind)
 }
 
 impl fmt::Display for TrackChoice {

@@ -1,8 +1,10 @@
 //! The caller's account. No app learns of any other.
 
 use serde::Serialize;
-use vs_core::{error::Failure, media::language::LanguageTag};
-use vs_library::watching::SUBTITLES_OFF;
+use vs_core::{
+    error::Failure,
+    media::{choice::SUBTITLES_OFF, language::LanguageTag},
+};
 use vsd_base::http::problem::{Reply, not_found};
 
 use crate::{

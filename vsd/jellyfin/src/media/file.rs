@@ -4,13 +4,13 @@ use serde::Serialize;
 use vs_core::{
     manifest::{Track, TrackKind},
     media::{
-        choice::pick_remembered,
+        choice::{SUBTITLES_OFF, pick_remembered},
         details::TrackFlag,
         language::LanguageTag,
         menu::{audio_rank, forced_subtitles},
     },
 };
-use vs_library::watching::{Languages, SUBTITLES_OFF};
+use vs_library::watching::Languages;
 use vsd_core_media::{live::joined::JoinedFile, upload::file_streams::tracks_of_streams};
 use vsd_core_state::meta::table::{AssetRecord, SourceStream};
 

@@ -2,11 +2,11 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    media::choice::TrackChoice,
+    media::choice::{SUBTITLES_OFF, TrackChoice},
 };
 use vs_library::{
     marks::{Skips, has_reached_credits},
-    watching::{Languages, SUBTITLES_OFF, is_finished},
+    watching::{Languages, is_finished},
 };
 use vs_wire::v1;
 use vsd_base::{boxed, system::wall_ms};

@@ -4,13 +4,13 @@ use serde::{Deserialize, Serialize};
 use vs_core::{
     manifest::{Track, TrackKind},
     media::{
-        choice::{TrackChoice, pick_remembered},
+        choice::{SUBTITLES_OFF, TrackChoice, pick_remembered},
         details::TrackFlag,
         menu::{forced_subtitles, labels},
         rendition::Rendition,
     },
 };
-use vs_library::watching::{Languages, SUBTITLES_OFF};
+use vs_library::watching::Languages;
 use vsd_core_media::packaging::presentation::{Audience, Presentation};
 
 /// What was chosen in the video before. It carries over also for visitors, for whom nothing is remembered.
