@@ -34,6 +34,7 @@ use crate::{
     packaging::presentation::Audience,
     upload::{
         cutter::GAP_US_MIN,
+        excerpt::{ExcerptError, read_to_end},
         host::{MediaHost, Program},
         segment::SEGMENT_BYTES_MAX,
         track_plan::{MediaPlan, Purpose, TrackPlan},
@@ -133,19 +134,12 @@ async fn read_carrier(
     media: &MediaPlan,
     carrier: &TrackPlan,
 ) -> Result<PairReader, Failure> {
-    let mut process = host.start_process(media, std::slice::from_ref(carrier)).await?;
+    let process = host.start_process(media, std::slice::from_ref(carrier)).await?;
 
-    let reading = async {
-        let mut reader = PairReader::new(VideoCodec::H264);
-        while let Some((_, bytes)) = process.read().await? {
-            reader.push(&bytes)?;
-        }
-        process.wait().await?;
-        Ok(reader)
-    };
-    let read = reading.await;
-    process.kill().await;
-    read
+    let mut reader = PairReader::new(VideoCodec::H264);
+    read_to_end(host, process, |bytes| reader.push(bytes).map_err(ExcerptError::Interrupted))
+        .await?;
+    Ok(reader)
 }
 
 /// Takes the pairs out of a fragmented MP4.

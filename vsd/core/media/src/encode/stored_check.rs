@@ -227,8 +227,7 @@ async fn check_file(
         Err(ExcerptError::Unfit(_) | ExcerptError::Process(ProcessError::Failed(_))) => {
             suspects.unchecked()
         }
-        Err(ExcerptError::Process(error)) => return Err(error.into()),
-        Err(ExcerptError::Interrupted(failure)) => return Err(failure),
+        Err(error) => return Err(error.into()),
     };
 
     let order = wrong_video(asset, &media).map(|track| (track.sha256, Mismatch::NotDefault));

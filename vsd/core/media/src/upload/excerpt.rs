@@ -17,6 +17,16 @@ pub(crate) enum ExcerptError {
     Interrupted(Failure),
 }
 
+impl From<ExcerptError> for Failure {
+    fn from(error: ExcerptError) -> Self {
+        match error {
+            ExcerptError::Unfit(why) => ProcessError::Failed(why).into(),
+            ExcerptError::Process(error) => error.into(),
+            ExcerptError::Interrupted(failure) => failure,
+        }
+    }
+}
+
 pub(super) fn unfit(why: impl ToString) -> ExcerptError {
     ExcerptError::Unfit(why.to_string())
 }
@@ -25,11 +35,18 @@ pub(super) fn unfit(why: impl ToString) -> ExcerptError {
 pub(super) async fn read_excerpt(
     host: &impl MediaHost,
     excerpt: Excerpt<'_>,
-    mut take: impl FnMut(&[u8]) -> Result<(), ExcerptError> + Send,
+    take: impl FnMut(&[u8]) -> Result<(), ExcerptError> + Send,
 ) -> Result<(), ExcerptError> {
     let started = unless_cancelled(host, host.start_excerpt(excerpt)).await;
-    let mut program = started.flatten().map_err(ExcerptError::Interrupted)?;
+    read_to_end(host, started.flatten().map_err(ExcerptError::Interrupted)?, take).await
+}
 
+/// Passes all that a program writes to `take`, and waits for its end.
+pub(crate) async fn read_to_end(
+    host: &impl MediaHost,
+    mut program: impl Program,
+    mut take: impl FnMut(&[u8]) -> Result<(), ExcerptError> + Send,
+) -> Result<(), ExcerptError> {
     let reading = async {
         while let Some((_, bytes)) = program.read().await.map_err(ExcerptError::Process)? {
             take(&bytes)?;

@@ -60,17 +60,16 @@ impl AudioLength {
 
         // The longest frames of FLAC exceed the allowance by themselves.
         if self.origin_us.is_none() {
-            let allowed_us = FIRST_FRAME_US_MAX + self.to_us(self.longest_frame(frame).into());
+            let allowed_us =
+                FIRST_FRAME_US_MAX + to_us(self.longest_frame(frame).into(), self.sample_rate);
             if time_us.abs_diff(first_frame_us) > allowed_us {
                 return false;
             }
         }
 
         let elapsed_us = time_us.abs_diff(*self.origin_us.get_or_insert(time_us));
-        let sample_rate = self.sample_rate;
-        let agrees = |samples: u64| {
-            elapsed_us.abs_diff(samples.saturating_mul(1_000_000) / sample_rate) <= DRIFT_US_MAX
-        };
+        let agrees =
+            |samples| elapsed_us.abs_diff(to_us(samples, self.sample_rate)) <= DRIFT_US_MAX;
 
         match &mut self.length {
             FrameLength::OneOf(lengths) => {
@@ -94,10 +93,10 @@ impl AudioLength {
         }
         .unwrap_or(0)
     }
+}
 
-    fn to_us(&self, samples: u64) -> u64 {
-        samples * 1_000_000 / self.sample_rate
-    }
+fn to_us(samples: u64, sample_rate: u64) -> u64 {
+    samples.saturating_mul(1_000_000) / sample_rate
 }
 
 #[cfg(test)]
