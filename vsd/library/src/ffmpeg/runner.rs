@@ -135,28 +135,28 @@ impl FfmpegRunner {
         inputs: Vec<(&str, mpsc::Receiver<Bytes>)>,
         output_args: &[&str],
     ) -> Result<Ffmpeg, Failure> {
-        let mut fds = FIRST_OUTPUT_FD..;
-        let outputs = output_args.iter().zip(fds.by_ref());
-        let outputs = String::from_iter(
-            outputs.map(|(args, fd)| format!(" -map_metadata -1 {args} {PIPE}{fd}")),
-        );
+        // The child gets the pipes of its outputs first, and then those of its inputs.
+        let mut urls = (FIRST_OUTPUT_FD..).map(|fd| format!("{PIPE}{fd}"));
+        let output_urls = Vec::from_iter(urls.by_ref().take(output_args.len()));
+        let input_urls = Vec::from_iter(urls.take(inputs.len()));
 
-        let mut line = String::new();
+        let mut input_lines = Vec::new();
         let mut pipes = Vec::new();
-        let mut source = String::new();
-        for ((args, bytes), fd) in inputs.into_iter().zip(fds) {
-            // The limits on formats and protocols hold for one input.
-            if !pipes.is_empty() {
-                line += &common_args(PIPE).join(" ");
-            }
-            source = format!("{PIPE}{fd}");
-            line += &format!(" {args} -i {source} ");
+        for ((args, bytes), url) in inputs.into_iter().zip(&input_urls) {
+            input_lines.push(format!(" {args} -i {url} "));
             pipes
                 .push(pipe_of(bytes).map_err(|error| program_missing(&self.media.ffmpeg, &error))?);
         }
 
-        let args = (line + &outputs).split_whitespace().map(str::to_owned).collect();
-        self.run(args, output_args.len(), &source, pipes).await
+        // The limits on formats and protocols hold for one input, and `run` adds those of the first.
+        let mut line = input_lines.join(&common_args(PIPE).join(" "));
+        for (args, url) in output_args.iter().zip(output_urls) {
+            line += &format!(" -map_metadata -1 {args} {url}");
+        }
+
+        let args = line.split_whitespace().map(str::to_owned).collect();
+        let source = input_urls.last().map_or("", String::as_str);
+        self.run(args, output_args.len(), source, pipes).await
     }
 
     /// Starts ffmpeg with `args` after the common arguments, and with `outputs` pipes to read from.
