@@ -1,7 +1,13 @@
 //! What `verify` passes, `restore` restores.
 
 use serde_json::json;
-use vs_tests::{Node, line::must, media::ffmpeg::decode, secured::Library, wait::poll_slowly};
+use vs_tests::{
+    Node,
+    line::{must, vsctl},
+    media::ffmpeg::decode,
+    secured::Library,
+    wait::poll_slowly,
+};
 
 use super::support::tracks;
 use crate::media::encoding::{HEVC, generate};
@@ -18,7 +24,7 @@ fn a_rendition_that_is_the_only_audio_comes_back() {
     must(tools, "backup create b");
     must(tools, "backup verify b");
     let restored = tools.at(new.addr());
-    must(&restored, "backup restore b");
+    vsctl(&restored, "backup restore b").ok().says(&["its SHA-256 and container differ now"]);
 
     assert_eq!(tracks(&restored, &id, "audio").len(), 1);
     assert!(decode(&restored.download_track(&id, "a0"), 0, "audio").count > 0);

@@ -303,6 +303,12 @@ impl<'a> Restorer<'a> {
         }
 
         self.complete(record).await?;
+        if record.original().is_none() && !record.is_recording() {
+            self.say(&sanitize(&format!(
+                "note: {}: it has no original, so its tracks were joined again; its SHA-256 and container differ now",
+                record.title
+            )));
+        }
         if let Err(partial) = check_whole(record) {
             self.say(&sanitize(&format!("! {}: {}", record.title, partial.what)));
         }
