@@ -12,6 +12,12 @@ pub enum Cell<'a> {
     Time(Option<Timestamp>),
 }
 
+/// Fractions are compared as whole hundredths, so that `fps=23.98` finds 23.976.
+#[expect(clippy::cast_possible_truncation, reason = "it saturates")]
+pub(crate) fn to_hundredths(number: f64) -> u64 {
+    (number * 100.0).round() as u64
+}
+
 /// A row, or a field of one, whose values can be looked up by key. [`keyed_row!`] implements it.
 pub trait Keyed {
     /// The value of `key`, if this has it. `own_key` is the name of the field that holds this; a
@@ -40,6 +46,7 @@ keyed_values! {
     u32 => |number| Cell::Number(Some(u64::from(*number))),
     Option<u64> => |number| Cell::Number(*number),
     Option<u32> => |number| Cell::Number(number.map(u64::from)),
+    Option<f64> => |number| Cell::Number(number.map(to_hundredths)),
     bool => |is_set| Cell::Text(Some(if *is_set { "true" } else { "false" })),
     String => |text| Cell::Text(Some(text)),
     &'static str => |text| Cell::Text(Some(text)),

@@ -23,7 +23,7 @@ use vs_library::{camera_names::sort_name, folder::FolderPath, naming::VideoKind}
 use vs_wire::v1::{self, VideoStatus};
 
 use super::{
-    cell::{Cell, Keyed},
+    cell::{Cell, Keyed, to_hundredths},
     values::{Timestamp, keys},
     video::{STATUSES, VideoRow, status_names, tag_text},
 };
@@ -323,7 +323,8 @@ impl Condition {
                 if self.op == CompareOp::Contains {
                     return fold(text).contains(&fold(operand));
                 }
-                if self.key == "title" { fold(text).cmp(&fold(operand)) } else { text.cmp(operand) }
+                let ignores_case = ["title", "camera", "codec"].contains(&self.key.as_str());
+                if ignores_case { fold(text).cmp(&fold(operand)) } else { text.cmp(operand) }
             }
             // The operand was read as the type of its key.
             _ => return false,
@@ -371,6 +372,10 @@ fn parse_operand(key: &str, cell: Cell<'_>, value: &str) -> Result<Operand, Stri
         Cell::Number(_) if key.ends_with("_bytes") => {
             parse_bytes(value).map(Operand::Number).map_err(|error| error.to_string())
         }
+        Cell::Number(_) if key == "fps" => match value.parse() {
+            Ok(rate @ 0.0..=f64::MAX) => Ok(Operand::Number(to_hundredths(rate))),
+            _ => Err(format!("`{value}` is not a frame rate, such as 29.97")),
+        },
         Cell::Number(_) => match value.parse() {
             Ok(number) => Ok(Operand::Number(number)),
             Err(_) if key.ends_with("_ms") => {

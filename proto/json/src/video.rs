@@ -83,6 +83,23 @@ keyed_row! {
         sha256: Option<String> = hash_text(&video.sha256),
         /// On how many disks it is, if one machine stores the library.
         disk_copies: Option<u32> = video.disk_copies,
+        #[serde(flatten)]
+        footage: FootageDetails = FootageDetails::new(video),
+    }
+}
+
+keyed_row! {
+    /// How a video was recorded.
+    #[derive(PartialEq, JsonSchema)]
+    pub struct FootageDetails(video: &v1::Video) {
+        /// The make and the model that its file names.
+        camera: Option<String> = non_empty(&video.camera),
+        /// Of the picture in its file, such as `hevc` or `prores`.
+        codec: Option<String> = non_empty(&video.codec),
+        /// Frames per second, on average.
+        fps: Option<f64> = (video.fps_milli > 0).then(|| f64::from(video.fps_milli) / 1_000.0),
+        /// Of its first frame, such as `01:00:00:00`.
+        timecode: Option<String> = non_empty(&video.timecode),
     }
 }
 
@@ -290,6 +307,8 @@ row! {
         files: Vec<KeptFileRow> = detail.files.iter().map(KeptFileRow::new).collect(),
         /// On how many disks it is, if one machine stores the library.
         disk_copies: Option<u32> = video.disk_copies,
+        #[serde(flatten)]
+        footage: FootageDetails = FootageDetails::new(&video),
     }
 }
 

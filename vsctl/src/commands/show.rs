@@ -237,6 +237,7 @@ fn render_text(video: &Value, style: &Style) -> String {
         video,
         &["kind", "extra_of", "edition", "series", "season", "episode", "year"],
     ));
+    lines.extend(value_lines(video, &["camera", "codec", "fps", "timecode"]));
     lines.extend(about_lines(&video["about"]));
     let of_series = about_lines(&video["about_series"]);
     lines.extend((!of_series.is_empty()).then(|| "  of the series".to_owned()));
@@ -491,7 +492,7 @@ mod tests {
                     week_views kind edition extra_of recorded_on about about_series peak_viewers \
                     favourites favourite watch_later marks \
                     recorded_date recorded_precision recorded_source recorded_guess backed_up backups \
-                    files disk_copies";
+                    files disk_copies camera codec fps timecode";
         assert_keys(&VIDEO, &row, keys);
         let row = serde_json::to_value(row).unwrap();
         assert_eq!(row["redundancy"]["degraded"], 1);

@@ -154,11 +154,11 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
                     folder,series,season,episode,year,private,position_ms,watched,week_views,\
                     kind,edition,extra_of,recorded_on,owner,favourites,favourite,\
                     recorded_date,recorded_precision,recorded_source,recorded_guess,backed_up,\
-                    file_name,sha256,disk_copies\n";
+                    file_name,sha256,disk_copies,camera,codec,fps,timecode\n";
         let csv = format!(
             "{keys}{id},\"名前 \\u{{1b}}[31m\\n\"\"q\"\", $x \
              \\u{{202e}}\",processing,596000,12,,1503238553,4509715659,2023-11-14T22:13:20Z,3,\
-             {{}},,,0,,,,,,,,false,0,false,0,clip,,,,,0,false,,,,false,false,,,\n"
+             {{}},,,0,,,,,,,,false,0,false,0,clip,,,,,0,false,,,,false,false,,,,,,,\n"
         );
         assert_eq!(shown(OutputFormat::Csv), csv);
         let jsonl = format!(

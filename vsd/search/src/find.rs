@@ -178,6 +178,10 @@ impl Search<'_> {
                     self.found_by_rest =
                         Some((rest, self.videos[first_new..].iter().copied().collect()));
                 }
+                Step::Footage(query, date) => {
+                    let ids = self.in_catalog(|it| it.with_footage(&query, date.as_ref())).await?;
+                    self.add(&ids).await?;
+                }
                 Step::Playlists => {
                     for playlist in
                         self.service.library.playlists_named(self.caller, self.text).await?

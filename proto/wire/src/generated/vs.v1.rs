@@ -1996,6 +1996,17 @@ pub struct Video {
     /// If one machine stores the library: on how many of its disks each video is. Absent for a video in a tier.
     #[prost(uint32, optional, tag = "54")]
     pub disk_copies: ::core::option::Option<u32>,
+    /// The make and the model that its file names.
+    #[prost(string, tag = "55")]
+    pub camera: ::prost::alloc::string::String,
+    /// Of the picture in its file, and in thousandths of a frame per second.
+    #[prost(string, tag = "56")]
+    pub codec: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "57")]
+    pub fps_milli: u32,
+    /// Of its first frame, such as `01:00:00:00`.
+    #[prost(string, tag = "58")]
+    pub timecode: ::prost::alloc::string::String,
 }
 /// A cue or a chapter that a search has found.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -238,8 +238,8 @@ impl Library {
             !matches!(track.kind, TrackKind::Original | TrackKind::Poster | TrackKind::Hidden)
         };
         let played_tracks = asset.tracks.iter().filter(is_played).count();
-        let video_track = asset.tracks.iter().find(|track| track.kind == TrackKind::Video);
-        let picture = video_track.map(Track::picture).unwrap_or_default();
+        let picture = asset.video_track().map(Track::picture).unwrap_or_default();
+        let footage = asset.footage();
 
         let owner = view.owner(&record.access)?;
         let viewers =
@@ -293,6 +293,10 @@ impl Library {
             reclaim: None,
             width: picture.width,
             height: picture.height,
+            camera: footage.camera.unwrap_or_default().to_owned(),
+            codec: footage.codec.unwrap_or_default().to_owned(),
+            fps_milli: footage.fps_milli,
+            timecode: footage.timecode.unwrap_or_default().to_owned(),
             missing_ms: asset.missing_ms(),
             file_modified_ms: record.file_modified_ms.unwrap_or(0),
             viewed_at_ms: record.viewed_ms.unwrap_or(0),

@@ -91,6 +91,8 @@ pub enum Step {
     Recorded(TypedDate),
     /// The video was recorded then, and the index has the other words, which make this query.
     SpokenIn(TypedDate, Query),
+    /// Its camera, codec or frame rate has some terms of this query, and its names have the others. It was recorded on the date.
+    Footage(Query, Option<TypedDate>),
     /// The video is in a playlist that has the words in its name.
     Playlists,
     Index(Clause),
@@ -147,32 +149,34 @@ impl Query {
         }
 
         let all_in = |field, terms| Step::Index(Clause { field, terms, must_be_near: false });
-        let mut steps = vec![Step::Names, Step::Playlists];
-        let date = if self.has_quotes { None } else { TypedDate::parse(&self.words()) };
-        let is_year = date.as_ref().is_some_and(|date| matches!(date.period, Period::Year(_)));
-        if !is_year && let Some(date) = date.clone() {
-            // The numbers of a day are in the names of many other files.
-            let at = usize::from(!matches!(date.period, Period::Day(_)));
-            steps.insert(at, Step::Recorded(date));
-        }
+        let date = self.date();
+        let recorded_if = |fits: fn(&Period) -> bool| {
+            date.clone().filter(|date| fits(&date.period)).map(Step::Recorded)
+        };
+
+        // The numbers of a day are in the names of many other files, so a day comes before the names.
+        let mut steps = Vec::from_iter(recorded_if(|it| matches!(it, Period::Day(_))));
+        steps.push(Step::Names);
+        steps.extend(recorded_if(|it| !matches!(it, Period::Day(_) | Period::Year(_))));
+        steps.push(Step::Playlists);
 
         steps.extend([
             // The step of substrings finds the prefixes of the earlier words there.
             all_in(Field::Details, self.terms_with_prefixes(usize::MAX)),
             all_in(Field::Chapters, self.terms_with_prefixes(PREFIX_CHARS_MIN)),
             self.phrase_step(),
+            Step::Footage(self.clone(), None),
         ]);
-
         if self.terms.len() > 1 {
             let terms = self.whole_terms();
             steps.push(Step::Index(Clause { field: Field::Everything, terms, must_be_near: true }));
         }
-        if let Some(date) = date {
-            // A year alone may as well be a number that is written or spoken.
-            steps.extend(is_year.then(|| Step::Recorded(date.clone())));
 
-            let rest = Self::parse(&date.other_words.join(" "));
-            steps.extend((!rest.terms.is_empty()).then_some(Step::SpokenIn(date, rest)));
+        // A year alone may as well be a number that is written or spoken, so it comes late.
+        steps.extend(recorded_if(|it| matches!(it, Period::Year(_))));
+        if let Some((date, rest)) = self.date_and_rest() {
+            steps.push(Step::Footage(rest.clone(), Some(date.clone())));
+            steps.push(Step::SpokenIn(date, rest));
         }
         steps.extend([Step::Substrings, Step::Typos]);
 
@@ -184,6 +188,18 @@ impl Query {
             }
         }
         steps
+    }
+
+    fn date(&self) -> Option<TypedDate> {
+        if self.has_quotes { None } else { TypedDate::parse(&self.words()) }
+    }
+
+    /// Returns the date among its words and a query of the others, if it has both.
+    #[must_use]
+    pub fn date_and_rest(&self) -> Option<(TypedDate, Self)> {
+        let date = self.date()?;
+        let rest = Self::parse(&date.other_words.join(" "));
+        (!rest.terms.is_empty()).then_some((date, rest))
     }
 
     /// The question for videos that have all its words anywhere.

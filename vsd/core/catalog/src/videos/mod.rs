@@ -10,6 +10,7 @@ mod episode_query;
 mod equal_files;
 mod films;
 mod folders;
+mod footage_search;
 mod fuzzy_search;
 pub mod kept_index;
 mod limit_index;

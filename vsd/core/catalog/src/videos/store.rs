@@ -38,7 +38,7 @@ use super::{
     limit_index::LimitIndex,
     searchable::WordMatcher,
     title_index::TitleIndex,
-    video::{ContentKey, ListKey, VideoSummary, WorkKey},
+    video::{ContentKey, FootageWords, ListKey, VideoSummary, WorkKey},
 };
 
 /// Looking a video up takes longer than passing it in a scan, so a limited account that may see more
@@ -115,6 +115,7 @@ pub struct AssetSummary {
     pub duration_ms: u64,
     pub(super) dates: AssetDates,
     content: Option<ContentKey>,
+    pub(super) footage_words: FootageWords,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -469,7 +470,7 @@ impl Catalog {
                 let room = layouts.width(view, asset.placement_epoch)?;
                 let physical_bytes = asset.physical_bytes(room);
                 let spare = u8::try_from(spare_members(asset.scheme, room)).ok();
-                let video = asset.tracks.iter().find(|track| track.kind == TrackKind::Video);
+                let video = asset.video_track();
                 let audio = asset.tracks.iter().filter(|track| track.kind == TrackKind::Audio);
                 Some(AssetSummary {
                     status: asset.status.clone(),
@@ -492,6 +493,7 @@ impl Catalog {
                     duration_ms: asset.duration_ms(),
                     dates: AssetDates::of(asset),
                     content: asset.sha256.map(ContentKey::of),
+                    footage_words: FootageWords::of(asset.footage()),
                 })
             }
             None => None,

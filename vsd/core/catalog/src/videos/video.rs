@@ -18,7 +18,7 @@ use vs_library::{
 };
 use vsd_core_state::{
     meta::table::{
-        ClusterTime, Placed, VideoAccess, VideoRecord,
+        ClusterTime, Footage, Placed, VideoAccess, VideoRecord,
         age_rating::{AgeRating, LazyRating, MinimumAge},
     },
     recorded::VideoDates,
@@ -93,6 +93,25 @@ impl Ages {
             of_series: series.and_then(|about| lowest_age(about.age_rating.as_ref()?)),
             of_film: record.film_age,
             inherited: record.inherited_age,
+        }
+    }
+}
+
+/// What a search finds of how a video was recorded.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct FootageWords {
+    /// [Searchable words](vs_core::words). A rate is written as `30fps`, since a bare number may mean anything.
+    pub(super) words: Box<str>,
+    pub(super) timecode: Option<Box<str>>,
+}
+
+impl FootageWords {
+    pub(super) fn of(Footage { camera, timecode, codec, fps_milli }: Footage<'_>) -> Self {
+        let rate = (fps_milli > 0).then(|| format!("{}fps", fps_milli.saturating_add(500) / 1_000));
+        let texts = Vec::from_iter([camera, codec, rate.as_deref()].into_iter().flatten());
+        Self {
+            words: searchable_words(&texts.join(" ")).into(),
+            timecode: timecode.map(|timecode| searchable_words(timecode).into()),
         }
     }
 }

@@ -109,7 +109,7 @@ impl Uncut<'_> {
     }
 
     fn has_timecode(&self) -> bool {
-        self.probed.is_some_and(|probed| probed.camera.has_timecode)
+        self.probed.is_some_and(|probed| probed.camera.timecode.is_some())
     }
 
     fn count_streams(&self, kind: &str) -> usize {

@@ -1,4 +1,5 @@
-//! Runs the [check of copied tracks](crate::upload::check) once on each video that an earlier release has stored.
+//! Runs the [check of copied tracks](crate::upload::check) once on each video that an earlier release has stored, and notes
+//! its camera.
 //!
 //! The worker with the lowest id goes through the library at the pace of the scrub, and records what it finds. The
 //! [planner](super::planner) then opens a job for each video that has failed. The check is no job itself, because a job holds
@@ -27,7 +28,7 @@ use vs_core::{
 use vsd_core_cluster::cluster::{BackgroundWork, MetaState, NodeHost, Unavailable};
 use vsd_core_state::meta::{
     Command, LibraryCommand,
-    table::{AssetRecord, AssetState, Mismatch, TrackMismatch},
+    table::{AssetRecord, AssetState, CameraTags, Mismatch, TrackMismatch},
 };
 
 use super::{
@@ -98,27 +99,28 @@ fn result(asset: AssetId, found: BTreeMap<Hash, Mismatch>) -> Command {
 /// Whether an asset is checked now. One that waits for its probe may still get other tracks.
 fn is_due(asset: &AssetRecord) -> bool {
     let is_on_nodes = asset.tier().is_none() && !asset.damaged;
-    asset.state == AssetState::Live && asset.needs_check() && !asset.needs_probe() && is_on_nodes
-}
-
-fn is_rendition(track: &Track) -> bool {
-    Rendition::from_name(&track.name).is_some()
+    let has_work = asset.needs_check() || asset.needs_camera();
+    asset.state == AssetState::Live && has_work && !asset.needs_probe() && is_on_nodes
 }
 
 fn is_copied(track: &Track) -> bool {
-    track.kind.is_audio_or_video() && track.transcoded_from.is_none() && !is_rendition(track)
-}
-
-/// The video tracks that were made from streams of the file. The first one plays.
-fn videos_of_file(asset: &AssetRecord) -> impl Iterator<Item = &Track> {
-    asset.tracks.iter().filter(|track| track.kind == TrackKind::Video && !is_rendition(track))
+    let is_rendition = Rendition::from_name(&track.name).is_some();
+    track.kind.is_audio_or_video() && track.transcoded_from.is_none() && !is_rendition
 }
 
 /// Returns the video track that plays, if the asset also has the one that should.
 fn wrong_video<'a>(asset: &'a AssetRecord, media: &MediaPlan) -> Option<&'a Track> {
     let default = media.tracks.iter().find(|plan| plan.track.kind == TrackKind::Video)?;
     let default = asset.track(&default.track.name)?;
-    videos_of_file(asset).next().filter(|playing| playing.name != default.name)
+    asset.video_track().filter(|playing| playing.name != default.name)
+}
+
+/// What only the original can tell.
+#[derive(Debug, Default)]
+struct FileFindings {
+    camera: CameraTags,
+    /// The tracks that have lost something of the file, by their hashes.
+    mismatches: BTreeMap<Hash, Mismatch>,
 }
 
 struct Checker<'a, N, O> {
@@ -132,7 +134,16 @@ impl<N: NodeHost, O: Originals> Checker<'_, N, O> {
         let asset = self.node.local_state().view().asset(id).map_err(Unavailable::from)?;
         let Some(asset) = asset.filter(is_due) else { return Ok(()) };
 
-        let mut found = self.check_original(&asset).boxed().await?;
+        let FileFindings { camera, mismatches: mut found } =
+            self.check_original(&asset).boxed().await?;
+        if asset.needs_camera() {
+            let command = LibraryCommand::CameraFound { asset: id, camera };
+            self.node.propose(command.into()).await?.into_result()?;
+        }
+        if !asset.needs_check() {
+            return Ok(());
+        }
+
         for track in asset.tracks.iter().filter(|track| is_copied(track)) {
             // Any correction of a video also puts its tracks in order, so the worse fault counts.
             if !found.get(&track.sha256).is_some_and(|mismatch| mismatch.needs_transcoding())
@@ -146,14 +157,9 @@ impl<N: NodeHost, O: Originals> Checker<'_, N, O> {
         Ok(())
     }
 
-    /// Returns the tracks that have lost something of the original, by their hashes.
-    async fn check_original(
-        &self,
-        asset: &AssetRecord,
-    ) -> Result<BTreeMap<Hash, Mismatch>, Failure> {
-        let has_choice = videos_of_file(asset).count() > 1;
-        if asset.original().is_none() || !(has_choice || asset.tracks.iter().any(is_copied)) {
-            return Ok(BTreeMap::new());
+    async fn check_original(&self, asset: &AssetRecord) -> Result<FileFindings, Failure> {
+        if asset.original().is_none() {
+            return Ok(FileFindings::default());
         }
 
         let bytes_read = Arc::new(AtomicU64::new(0));
@@ -199,20 +205,30 @@ impl<N: NodeHost, O: Originals> Checker<'_, N, O> {
     }
 }
 
-/// Compares the host's file with the tracks of this asset.
-async fn check_file(
-    host: &impl MediaHost,
-    asset: &AssetRecord,
-) -> Result<BTreeMap<Hash, Mismatch>, Failure> {
+async fn check_file(host: &impl MediaHost, asset: &AssetRecord) -> Result<FileFindings, Failure> {
     let media = match host.probe().await {
         // Trying again would change nothing, and the video has to be named.
         Err(ProcessError::Failed(_)) => {
             let copied = asset.tracks.iter().filter(|track| is_copied(track));
-            return Ok(copied.map(|track| (track.sha256, Mismatch::Unchecked)).collect());
+            let mismatches = copied.map(|track| (track.sha256, Mismatch::Unchecked)).collect();
+            return Ok(FileFindings { mismatches, ..FileFindings::default() });
         }
         probed => probed?,
     };
 
+    let mut findings = FileFindings { camera: media.camera.tags(), mismatches: BTreeMap::new() };
+    if asset.needs_check() {
+        findings.mismatches = compare_streams(host, asset, &media).await?;
+    }
+    Ok(findings)
+}
+
+/// Compares the streams of the host's file with the tracks of this asset.
+async fn compare_streams(
+    host: &impl MediaHost,
+    asset: &AssetRecord,
+    media: &MediaPlan,
+) -> Result<BTreeMap<Hash, Mismatch>, Failure> {
     let mut copies = BTreeMap::new();
     for plan in &media.tracks {
         if let Some(track) = asset.track(&plan.track.name).filter(|track| is_copied(track)) {
@@ -221,7 +237,7 @@ async fn check_file(
     }
 
     let streams = Vec::from_iter(copies.keys().copied());
-    let suspects = Suspects::find(host, &media, asset.bytes, &streams).await?;
+    let suspects = Suspects::find(host, media, asset.bytes, &streams).await?;
     let found = match suspects.check(host).await {
         Ok(found) => found,
         Err(ExcerptError::Unfit(_) | ExcerptError::Process(ProcessError::Failed(_))) => {
@@ -230,7 +246,7 @@ async fn check_file(
         Err(error) => return Err(error.into()),
     };
 
-    let order = wrong_video(asset, &media).map(|track| (track.sha256, Mismatch::NotDefault));
+    let order = wrong_video(asset, media).map(|track| (track.sha256, Mismatch::NotDefault));
     let found = found.into_iter().map(|(stream, mismatch)| (copies[&stream], mismatch));
     Ok(order.into_iter().chain(found).collect())
 }

@@ -178,7 +178,12 @@ impl Probe {
             place: tag(&PLACE_TAGS),
             utc_offset: tag(&[UTC_OFFSET_TAG]),
             writes_local_time: ["GoPro", "Ambarella"].iter().any(|maker| handler.contains(maker)),
-            has_timecode: all_tags.any(|tags| tags.get(TIMECODE_TAG).is_some()),
+            timecode: all_tags.find_map(|tags| tags.get(TIMECODE_TAG)).map(caption),
+            implied_make: if self.format.tags.get("major_brand") == Some("XAVC") {
+                Some("Sony")
+            } else {
+                ["GoPro", "DJI"].into_iter().find(|maker| handler.contains(maker))
+            },
             dated_frames: video
                 .and_then(|stream| DatedFrames::of(&stream.codec_name, &stream.codec_tag_string)),
         }

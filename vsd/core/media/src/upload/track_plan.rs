@@ -301,6 +301,7 @@ impl TrackPlan {
 pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
     let probe: Probe = serde_json::from_slice(probe_json)
         .map_err(|error| MediaError::Unreadable(error.to_string()))?;
+    let camera = probe.camera();
     let mut source = SourceInfo {
         container: probe.format.format_name.chars().take(100).collect(),
         duration_us: duration_us(probe.format.duration.as_deref()),
@@ -311,6 +312,7 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
         recorded_offset_minutes: None,
         date: None,
         has_new_captions: false,
+        camera: Some(camera.tags()),
         probe_revision: Some(PROBE_REVISION),
     };
 
@@ -360,7 +362,7 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
         keeps_gaps,
         is_cut_in_packet: false,
         date_tags: probe.date_tags(),
-        camera: probe.camera(),
+        camera,
         samples: None,
     })
 }

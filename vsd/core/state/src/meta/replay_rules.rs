@@ -66,7 +66,7 @@ pub(super) enum Rule {
     TrackOwners,
     /// A purge is noted, so that the words of its video are erased.
     Erasure,
-    /// The description of a file says why a stream was corrected.
+    /// The description of a file names its camera, and says why a stream was corrected.
     SourceDetails,
 }
 

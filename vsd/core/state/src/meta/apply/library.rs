@@ -74,6 +74,7 @@ impl ApplyContext<'_, '_> {
             LibraryCommand::TracksChecked { asset, mismatches } => {
                 self.tracks_checked(*asset, mismatches)?;
             }
+            LibraryCommand::CameraFound { asset, camera } => self.camera_found(*asset, camera)?,
             LibraryCommand::ProgressPut { reports } => self.progress_put(reports)?,
             LibraryCommand::WatchTimeAdd { watched_ms } => self.watch_time_add(watched_ms)?,
             LibraryCommand::ServedBytesAdd { bytes } => self.served_bytes_add(bytes)?,

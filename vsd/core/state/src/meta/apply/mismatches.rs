@@ -1,13 +1,19 @@
-//! What follows from the check of copied tracks.
+//! What follows from the check of copied tracks, and from the background check of stored videos.
 
 use vs_core::{
     id::{AssetId, Ballot, UploadId},
     limit::TRACKS_MAX,
 };
 
-use super::context::{ApplyContext, ApplyError, check_count};
+use super::{
+    context::{ApplyContext, ApplyError, check_count},
+    publish::check_source,
+};
 use crate::meta::table::{
-    assets::Assets, mismatch::TrackMismatch, rejection::Subject, uploads::Uploads,
+    assets::{Assets, CameraTags},
+    mismatch::TrackMismatch,
+    rejection::Subject,
+    uploads::Uploads,
 };
 
 impl ApplyContext<'_, '_> {
@@ -31,6 +37,20 @@ impl ApplyContext<'_, '_> {
 
         let mut asset = self.require_live_asset(id)?;
         asset.mismatches = Some(mismatches.to_vec());
+        self.txn.put::<Assets>(&id, &asset);
+        Ok(())
+    }
+
+    pub(super) fn camera_found(
+        &mut self,
+        id: AssetId,
+        camera: &CameraTags,
+    ) -> Result<(), ApplyError> {
+        let mut asset = self.require_live_asset(id)?;
+        if let Some(source) = &mut asset.source {
+            source.camera = Some(camera.clone());
+            check_source(source)?;
+        }
         self.txn.put::<Assets>(&id, &asset);
         Ok(())
     }

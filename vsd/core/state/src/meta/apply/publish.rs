@@ -177,6 +177,7 @@ impl ApplyContext<'_, '_> {
 
         let mut source = source.clone();
         if !self.view().follows(Rule::SourceDetails)? {
+            source.camera = None;
             source.streams.iter_mut().for_each(|stream| stream.corrected = None);
         }
         Ok(source)
@@ -332,6 +333,12 @@ pub(super) fn check_source(source: &SourceInfo) -> Result<(), ApplyError> {
             stream.note.as_ref(),
         ];
         for text in texts.into_iter().flatten() {
+            check_text(Subject::SourceText, text, SOURCE_TEXT_CHARS_MAX)?;
+        }
+    }
+
+    if let Some(camera) = &source.camera {
+        for text in camera.name.iter().chain(&camera.timecode) {
             check_text(Subject::SourceText, text, SOURCE_TEXT_CHARS_MAX)?;
         }
     }

@@ -23,6 +23,7 @@ use vs_library::{
 use crate::meta::remnants::Remnant;
 use crate::meta::table::{
     accounts::Principals,
+    assets::CameraTags,
     edit_basis::EditBasis,
     folders::FolderRename,
     mismatch::TrackMismatch,
@@ -169,6 +170,11 @@ pub enum LibraryCommand {
         asset: AssetId,
         mismatches: Vec<TrackMismatch>,
     },
+    /// Notes the camera of a file that an earlier release has stored. It needs command version 26.
+    CameraFound {
+        asset: AssetId,
+        camera: CameraTags,
+    },
 }
 
 impl LibraryCommand {
@@ -184,7 +190,8 @@ impl LibraryCommand {
             | Self::FilesNamed { .. }
             | Self::PackIndexed { .. }
             | Self::OriginalRequired { .. }
-            | Self::TracksChecked { .. } => true,
+            | Self::TracksChecked { .. }
+            | Self::CameraFound { .. } => true,
             _ => false,
         }
     }

@@ -142,6 +142,31 @@ pub struct SourceInfo {
     /// version 25.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_new_captions: bool,
+    /// None until the file was asked, which needs command version 26.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub camera: Option<CameraTags>,
+}
+
+/// What a file says of the device that has recorded it.
+#[derive(Clone, Debug, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct CameraTags {
+    /// The make and the model.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// Of the first frame, such as `01:00:00:00`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub timecode: Option<String>,
+}
+
+/// What tells one clip from another when both are called `C0001`.
+#[derive(Clone, Copy, Debug)]
+pub struct Footage<'a> {
+    pub camera: Option<&'a str>,
+    pub timecode: Option<&'a str>,
+    /// That of the file, whatever it was transcoded to.
+    pub codec: Option<&'a str>,
+    /// 0 if it is unknown.
+    pub fps_milli: u32,
 }
 
 /// One stream of the uploaded file.
@@ -515,15 +540,40 @@ impl AssetRecord {
             && self.mismatches.is_none()
     }
 
+    /// Whether an earlier release has stored its file without noting the camera.
+    #[must_use]
+    pub fn needs_camera(&self) -> bool {
+        self.status == IngestStatus::Ready
+            && self.original().is_some()
+            && !self.options.is_pack
+            && self.source.as_ref().is_some_and(|source| source.camera.is_none())
+    }
+
+    /// Returns the track that plays as its picture.
+    #[must_use]
+    pub fn video_track(&self) -> Option<&Track> {
+        self.tracks.iter().find(|track| track.kind == TrackKind::Video)
+    }
+
+    /// Returns what its file and its picture say of how they were made.
+    #[must_use]
+    pub fn footage(&self) -> Footage<'_> {
+        let camera = self.source.as_ref().and_then(|source| source.camera.as_ref());
+        let video = self.video_track();
+        Footage {
+            camera: camera.and_then(|camera| camera.name.as_deref()),
+            timecode: camera.and_then(|camera| camera.timecode.as_deref()),
+            codec: video.map(|track| track.transcoded_from.as_deref().unwrap_or(&track.codec)),
+            fps_milli: video.map_or(0, |track| track.fps_milli),
+        }
+    }
+
     /// Returns how one of its tracks differs from the file, if a check has found that.
     #[must_use]
     pub fn mismatch_of(&self, track: &Track) -> Option<Mismatch> {
         let found = self.mismatches.as_ref()?.iter().find(|it| it.track == track.sha256)?;
-        let is_reordered = || {
-            let playing = self.tracks.iter().find(|track| track.kind == TrackKind::Video);
-            playing.is_some_and(|playing| playing.name != track.name)
-        };
-        if found.mismatch == Mismatch::NotDefault && is_reordered() {
+        let is_reordered = self.video_track().is_some_and(|playing| playing.name != track.name);
+        if found.mismatch == Mismatch::NotDefault && is_reordered {
             return None;
         }
         Some(found.mismatch)
@@ -823,6 +873,7 @@ mod tests {
                 }],
                 missing_us: None,
                 has_new_captions: false,
+                camera: Some(CameraTags { name: Some(text.to_owned()), timecode: None }),
             }),
             tracks: vec![track],
             handoffs: number,

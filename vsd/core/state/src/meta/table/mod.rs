@@ -54,7 +54,8 @@ pub mod watching;
 
 pub use accounts::{AccountRecord, AccountRole, Principals, Scope, VideoAccess};
 pub use assets::{
-    AssetIdState, AssetRecord, AssetState, IngestStatus, PendingVersion, SourceInfo, SourceStream,
+    AssetIdState, AssetRecord, AssetState, CameraTags, Footage, IngestStatus, PendingVersion,
+    SourceInfo, SourceStream,
 };
 pub use audit::{AuditEntry, AuditFacts, AuditTarget};
 pub use channels::ChannelRecord;
