@@ -17,7 +17,7 @@ use vsctl_terminal::output::{
 
 use super::{
     scheme::scheme_text,
-    video::{show_id, show_status, show_tags},
+    video::{FOLDER, RECORDED, show_id, show_status, show_tags},
 };
 
 #[derive(Debug, Default, Serialize)]
@@ -42,19 +42,22 @@ pub(crate) static FOUND_VIDEOS: Schema = Schema {
         Column::custom("id", "ID", show_id),
         Column::text("title", "TITLE").essential().elastic(),
         Column::custom("status", "STATUS", show_status).wide(),
-        Column::duration("duration_ms", "LENGTH").minor(),
+        Column::duration("duration_ms", "LENGTH").minor().unless_empty(),
         Column::number("views", "VIEWS").wide(),
         Column::custom("scheme", "SCHEME", |video, _| scheme_text(video)).wide(),
         Column::bytes("logical_bytes", "SIZE").wide(),
         Column::bytes("physical_bytes", "STORED").wide(),
         Column::number("tracks", "TRACKS").wide(),
         Column::time("created_at", "CREATED").wide(),
-        Column::time("recorded_at", "RECORDED").wide(),
+        RECORDED,
+        FOLDER,
         Column::custom("tags", "TAGS", show_tags).wide(),
         Column::custom("start_ms", "AT", |row, _| start_of(row).unwrap_or(NOTHING.to_owned()))
-            .right(),
-        Column::text("excerpt", "EXCERPT").essential().elastic(),
-        Column::custom("hits", "ALSO AT", show_further_starts).minor().elastic(),
+            .right()
+            .essential()
+            .unless_empty(),
+        Column::text("excerpt", "EXCERPT").essential().elastic().unless_empty(),
+        Column::custom("hits", "ALSO AT", show_further_starts).minor().elastic().unless_empty(),
     ],
 };
 

@@ -4,6 +4,7 @@ use serde_json::Value;
 use vs_client::cli::OutputFormat;
 use vs_core::text::sanitize;
 use vs_json::video::{SessionRow, VideoRow, tag_text};
+use vs_library::{folder::FOLDER_TAG, naming::VideoKind};
 use vsctl_base::text::short_id;
 use vsctl_terminal::output::{
     human::{self, number, text},
@@ -20,18 +21,50 @@ pub(crate) static VIDEOS: Schema = Schema {
         Column::custom("id", "ID", show_id),
         Column::text("title", "TITLE").essential().elastic(),
         Column::custom("status", "STATUS", show_status).essential(),
-        Column::duration("duration_ms", "LENGTH"),
-        Column::number("views", "VIEWS").minor(),
+        Column::duration("duration_ms", "LENGTH").unless_empty(),
+        Column::number("views", "VIEWS").minor().on_screen_if(|video| video["views"] != 0),
         Column::custom("scheme", "SCHEME", |video, _| scheme_text(video)).wide(),
         Column::bytes("logical_bytes", "SIZE"),
         Column::bytes("physical_bytes", "STORED").wide(),
         Column::number("tracks", "TRACKS").wide(),
-        Column::time("created_at", "CREATED"),
-        Column::time("recorded_at", "RECORDED").wide(),
+        Column::time("created_at", "CREATED").on_screen_if(|video| !is_dated_clip(video)),
+        RECORDED,
+        FOLDER,
         Column::text("owner", "OWNER").wide(),
-        Column::custom("tags", "TAGS", show_tags).minor().elastic(),
+        Column::custom("tags", "TAGS", show_tags).minor().elastic().on_screen_if(has_own_tags),
     ],
 };
+
+pub(super) const RECORDED: Column =
+    Column::custom("recorded_at", "RECORDED", show_recorded).wide().on_screen_if(is_dated_clip);
+pub(super) const FOLDER: Column =
+    Column::text("folder", "FOLDER").elastic().only_on_screen_if(is_clip);
+
+fn is_clip(video: &Value) -> bool {
+    video["kind"] == VideoKind::Clip.as_str()
+}
+
+fn is_dated_clip(video: &Value) -> bool {
+    is_clip(video) && video["recorded_date"].is_string()
+}
+
+/// The folder of a clip is a tag too, but has its own column.
+fn has_own_tags(video: &Value) -> bool {
+    let mut keys = video["tags"].as_object().into_iter().flat_map(|tags| tags.keys());
+    keys.any(|key| key != FOLDER_TAG || !is_clip(video))
+}
+
+/// A person gets the date by the clocks of its place, since "7y ago" tells no clip from another. A guess begins with `~`.
+fn show_recorded(video: &Value, style: &Style) -> String {
+    const UP_TO_MINUTE: usize = "2019-07-14T09:30".len();
+    match video["recorded_date"].as_str() {
+        Some(date) if style.is_on_screen() && !style.exact_times => {
+            let guess = if video["recorded_guess"] == true { "~" } else { "" };
+            format!("{guess}{}", date.get(..UP_TO_MINUTE).unwrap_or(date).replace('T', " "))
+        }
+        _ => human::when_of(video, "recorded_at", style),
+    }
+}
 
 /// A script that names its columns gets the bare status, and can ask for `private` too.
 pub(super) fn show_status(video: &Value, style: &Style) -> String {
@@ -134,6 +167,28 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
         style.exact_bytes = true;
         style.columns = vec!["size".to_owned(), "id".to_owned()];
         assert_eq!(shown(&style), "1503238553  8f3c2a1e\n1503238553  aaaaaaaa\n");
+    }
+
+    #[test]
+    fn a_terminal_gets_the_date_and_the_folder_of_clips_and_no_empty_column() {
+        let mut clip = serde_json::to_value(&videos()[0]).unwrap();
+        clip["views"] = 0.into();
+        clip["recorded_date"] = "2019-07-14T09:30:59+02:00".into();
+        clip["folder"] = "Wedding".into();
+        clip["tags"] = serde_json::json!({ "folder": "Wedding" });
+        let shown = |width| {
+            let style = Style { width, ..test_style(OutputFormat::Table) };
+            rendered(&style, &VIDEOS, &[&clip])
+        };
+
+        let expected = "\
+ID        TITLE           STATUS  LENGTH     SIZE  RECORDED          FOLDER
+8f3c2a1e  Big Buck Bunny  ready    9m56s  1.3 GiB  2019-07-14 09:30  Wedding
+";
+        assert_eq!(shown(Some(80)), expected);
+        assert!(shown(None).starts_with(
+            "ID        TITLE           STATUS  LENGTH  VIEWS     SIZE  CREATED  TAGS\n"
+        ));
     }
 
     #[test]

@@ -61,10 +61,22 @@ pub struct Column {
     /// Shown only with `-o wide`, or when asked for by name.
     pub(crate) is_wide: bool,
     pub(crate) is_right: bool,
+    /// What a person in a terminal gets instead of the usual rule.
+    pub(crate) on_screen: OnScreen,
     pub(crate) importance: Importance,
     /// Whether cells are free text, which may be shortened.
     pub(crate) is_elastic: bool,
     cell: Cell,
+}
+
+/// Whether a table in a terminal has a column. Scripts parse the same table from a pipe, where the columns never change.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum OnScreen {
+    AsInPipe,
+    /// If any row passes this test, and any cell has a value.
+    If(fn(&Value) -> bool),
+    /// Like `If`, for a column that a pipe does not get even with `-o wide`.
+    OnlyIf(fn(&Value) -> bool),
 }
 
 /// How a value is shown.
@@ -84,6 +96,7 @@ impl Column {
             heading,
             is_wide: false,
             is_right,
+            on_screen: OnScreen::AsInPipe,
             importance: Importance::Normal,
             is_elastic: false,
             cell,
@@ -127,6 +140,21 @@ impl Column {
     /// Shows the column only with `-o wide`, or when it is asked for by name.
     pub const fn wide(self) -> Self {
         Self { is_wide: true, ..self }
+    }
+
+    /// In a terminal, shows the column if any row passes a test and any cell has a value.
+    pub const fn on_screen_if(self, test: fn(&Value) -> bool) -> Self {
+        Self { on_screen: OnScreen::If(test), ..self }
+    }
+
+    /// Shows the column as [`Self::on_screen_if`] does, but in a pipe only when it is asked for by name.
+    pub const fn only_on_screen_if(self, test: fn(&Value) -> bool) -> Self {
+        Self { on_screen: OnScreen::OnlyIf(test), ..self }
+    }
+
+    /// In a terminal, leaves the column out if no cell has a value.
+    pub const fn unless_empty(self) -> Self {
+        self.on_screen_if(|_| true)
     }
 
     /// Keeps the column in any terminal, as the first one always is.

@@ -6,8 +6,8 @@ use vs_client::cli::OutputFormat;
 
 use super::{
     fit::{GAP, Importance, Slot, fit},
-    human::display_value,
-    schema::{Column, Schema},
+    human::{NOTHING, display_value},
+    schema::{Column, OnScreen, Schema},
     style::Style,
 };
 
@@ -16,7 +16,7 @@ const CELL_COLUMNS_MAX: usize = 48;
 
 /// The table as text; only the header when there are no rows.
 pub fn render(style: &Style, schema: &Schema, rows: &[Value], headers: bool) -> String {
-    let columns = columns(style, schema);
+    let columns = columns(style, schema, rows);
     let mut lines: Vec<Vec<String>> = Vec::new();
     if headers {
         lines.push(columns.iter().map(VisibleColumn::heading).collect());
@@ -120,15 +120,25 @@ impl VisibleColumn<'_> {
     }
 }
 
-fn columns<'a>(style: &'a Style, schema: &Schema) -> Vec<VisibleColumn<'a>> {
+/// Whether a table has a column that nobody has asked for by name.
+fn is_shown(column: &Column, style: &Style, rows: &[Value]) -> bool {
+    let is_wide_table = style.format == OutputFormat::Wide;
+    let fits_rows = style.is_on_screen() && !is_wide_table && !rows.is_empty();
+    let has_value = |row| !["", NOTHING].contains(&column.show(row, style).as_str());
+
+    match column.on_screen {
+        OnScreen::If(test) | OnScreen::OnlyIf(test) if fits_rows => {
+            rows.iter().any(test) && rows.iter().any(has_value)
+        }
+        OnScreen::OnlyIf(_) => is_wide_table && style.is_on_screen(),
+        OnScreen::If(_) | OnScreen::AsInPipe => is_wide_table || !column.is_wide,
+    }
+}
+
+fn columns<'a>(style: &'a Style, schema: &Schema, rows: &[Value]) -> Vec<VisibleColumn<'a>> {
     if style.columns.is_empty() {
-        let with_wide = style.format == OutputFormat::Wide;
-        return schema
-            .columns
-            .iter()
-            .filter(|c| with_wide || !c.is_wide)
-            .map(VisibleColumn::Known)
-            .collect();
+        let shown = schema.columns.iter().filter(|column| is_shown(column, style, rows));
+        return shown.map(VisibleColumn::Known).collect();
     }
     let named = |name: &'a String| {
         schema.column(name).map_or(VisibleColumn::Key(name), VisibleColumn::Known)
