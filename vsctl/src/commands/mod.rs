@@ -15,6 +15,7 @@ mod date;
 pub(crate) mod disk;
 pub(crate) mod doctor;
 pub(crate) mod download;
+pub(crate) mod du;
 pub(crate) mod edit;
 pub(crate) mod events;
 mod explain;

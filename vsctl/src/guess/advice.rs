@@ -90,10 +90,6 @@ const ADVICE: &[(&str, &str)] = &[
         "cp|copy|scp",
         "`vsctl upload FILE` copies a file in, and `vsctl download ID FILE` copies a video out",
     ),
-    (
-        "du",
-        "`vsctl df` shows the space of the library, and `vsctl ls FOLDER/` the size of each video",
-    ),
     ("alias", "use an alias of your shell; `vsctl context add NAME HOST:PORT` names a cluster"),
     (
         "api|curl|http",

@@ -228,7 +228,7 @@ ID        TITLE           STATUS  LENGTH     SIZE  RECORDED          FOLDER
              \"favourite\":false,\
              \"recorded_date\":null,\"recorded_precision\":null,\"recorded_source\":null,\
              \"recorded_guess\":false,\"backed_up\":false,\"file_name\":\"\",\"sha256\":null,\
-             \"disk_copies\":null}}\n"
+             \"disk_copies\":null,\"camera\":null,\"codec\":null,\"fps\":null,\"timecode\":null}}\n"
         );
         assert_eq!(shown(OutputFormat::Jsonl), jsonl);
         let yaml = format!(
@@ -241,7 +241,8 @@ ID        TITLE           STATUS  LENGTH     SIZE  RECORDED          FOLDER
              kind: clip\n  edition: null\n  extra_of: null\n  recorded_on: null\n  \
              owner: null\n  favourites: 0\n  favourite: false\n  \
              recorded_date: null\n  recorded_precision: null\n  recorded_source: null\n  \
-             recorded_guess: false\n  backed_up: false\n  file_name: \"\"\n  sha256: null\n  disk_copies: null\n\
+             recorded_guess: false\n  backed_up: false\n  file_name: \"\"\n  sha256: null\n  disk_copies: null\n  \
+             camera: null\n  codec: null\n  fps: null\n  timecode: null\n\
              next: null\n"
         );
         assert_eq!(shown(OutputFormat::Yaml), yaml);

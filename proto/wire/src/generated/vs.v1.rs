@@ -12739,6 +12739,91 @@ pub struct RelatedVideos {
     #[prost(message, repeated, tag = "1")]
     pub items: ::prost::alloc::vec::Vec<RelatedVideo>,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetDiskUsageRequest {
+    /// In any case. Empty for the top.
+    #[prost(string, tag = "1")]
+    pub folder: ::prost::alloc::string::String,
+    #[prost(enumeration = "Consistency", tag = "2")]
+    pub consistency: i32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DiskUsage {
+    /// The 10,000 largest subfolders by size, and then the other parts in the order of their kinds.
+    #[prost(message, repeated, tag = "1")]
+    pub parts: ::prost::alloc::vec::Vec<FolderSpace>,
+    /// How many smaller subfolders there are. The total includes them.
+    #[prost(uint64, tag = "2")]
+    pub omitted: u64,
+    #[prost(uint64, optional, tag = "3")]
+    pub age_ms: ::core::option::Option<u64>,
+}
+/// Bytes that several of its videos share count once.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FolderSpace {
+    #[prost(enumeration = "folder_space::Kind", tag = "1")]
+    pub kind: i32,
+    #[prost(string, tag = "2")]
+    pub folder: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "3")]
+    pub videos: u64,
+    #[prost(uint64, tag = "4")]
+    pub logical_bytes: u64,
+    /// On the nodes, with replicas and parity.
+    #[prost(uint64, tag = "5")]
+    pub physical_bytes: u64,
+    #[prost(uint64, tag = "6")]
+    pub tier_bytes: u64,
+    /// What purging its videos frees on the nodes.
+    #[prost(uint64, tag = "7")]
+    pub freed_bytes: u64,
+}
+/// Nested message and enum types in `FolderSpace`.
+pub mod folder_space {
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Kind {
+        Subfolder = 0,
+        /// The videos in the folder itself.
+        Own = 1,
+        Trash = 2,
+        Total = 3,
+    }
+    impl Kind {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Subfolder => "KIND_SUBFOLDER",
+                Self::Own => "KIND_OWN",
+                Self::Trash => "KIND_TRASH",
+                Self::Total => "KIND_TOTAL",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "KIND_SUBFOLDER" => Some(Self::Subfolder),
+                "KIND_OWN" => Some(Self::Own),
+                "KIND_TRASH" => Some(Self::Trash),
+                "KIND_TOTAL" => Some(Self::Total),
+                _ => None,
+            }
+        }
+    }
+}
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum Shelf {
@@ -13368,6 +13453,28 @@ pub mod library_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "ListRelated"));
             self.inner.unary(req, path, codec).await
         }
+        /// What the videos of a folder take that the caller sees.
+        pub async fn get_disk_usage(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetDiskUsageRequest>,
+        ) -> std::result::Result<tonic::Response<super::DiskUsage>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/GetDiskUsage",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "GetDiskUsage"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -13484,6 +13591,11 @@ pub mod library_server {
             &self,
             request: tonic::Request<super::ListRelatedRequest>,
         ) -> std::result::Result<tonic::Response<super::RelatedVideos>, tonic::Status>;
+        /// What the videos of a folder take that the caller sees.
+        async fn get_disk_usage(
+            &self,
+            request: tonic::Request<super::GetDiskUsageRequest>,
+        ) -> std::result::Result<tonic::Response<super::DiskUsage>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct LibraryServer<T> {
@@ -14260,6 +14372,51 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListRelatedSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/GetDiskUsage" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetDiskUsageSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::GetDiskUsageRequest>
+                    for GetDiskUsageSvc<T> {
+                        type Response = super::DiskUsage;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetDiskUsageRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::get_disk_usage(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetDiskUsageSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

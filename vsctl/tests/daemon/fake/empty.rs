@@ -36,6 +36,7 @@ answer! {
         list_playbacks(ListPlaybacksRequest) -> Playbacks;
         get_thumbnail(GetThumbnailRequest) -> Thumbnail;
         list_healable_videos(ListHealableVideosRequest) -> HealableVideos;
+        get_disk_usage(GetDiskUsageRequest) -> DiskUsage;
         list_related(ListRelatedRequest) -> RelatedVideos;
     }
     unimplemented {

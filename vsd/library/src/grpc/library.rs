@@ -73,6 +73,14 @@ impl library_server::Library for Adapter {
         )
     }
 
+    async fn get_disk_usage(
+        &self,
+        request: Request<v1::GetDiskUsageRequest>,
+    ) -> Reply<v1::DiskUsage> {
+        let (call, request) = split(request)?;
+        reply(self.library.disk_usage(&call.caller, request).await)
+    }
+
     async fn find_files(
         &self,
         request: Request<v1::FindFilesRequest>,

@@ -14,6 +14,7 @@ pub mod browse;
 pub mod change;
 mod copies;
 pub mod describe;
+mod disk_usage;
 pub mod download;
 pub mod equal_files;
 pub mod files;

@@ -6,6 +6,7 @@ mod cached;
 mod clip_groups;
 mod copies;
 mod copy_index;
+pub mod disk_usage;
 mod episode_query;
 mod equal_files;
 mod films;

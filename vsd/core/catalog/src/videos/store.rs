@@ -70,7 +70,7 @@ pub struct Catalog {
 #[derive(Debug, PartialEq, Eq)]
 pub struct PackSummary {
     pub id: VideoId,
-    asset: AssetId,
+    pub(super) asset: AssetId,
     pub trashed_at: Option<ClusterTime>,
     pub folder: FolderPath,
     pub owner: Option<AccountId>,
@@ -334,6 +334,12 @@ impl Catalog {
     #[must_use]
     pub fn asset(&self, id: AssetId) -> Option<&AssetSummary> {
         self.assets.get(&id)?.summary.as_ref()
+    }
+
+    /// Counts the videos or the packs of an asset, whoever sees them.
+    #[must_use]
+    pub fn usage(&self, id: AssetId) -> AssetUsage {
+        self.assets.get(&id).map(|row| row.usage).unwrap_or_default()
     }
 
     /// Whether the asset of a video of this catalog is live and ready.

@@ -67,6 +67,7 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Meta/CountView",
             "/vs.v1.Meta/ListRedundancy",
             "/vs.v1.Library/Browse",
+            "/vs.v1.Library/GetDiskUsage",
             "/vs.v1.Files/ListFiles",
             "/vs.v1.Events/ReadEvents",
             "/vs.v1.Search/Find",
