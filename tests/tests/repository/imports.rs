@@ -67,6 +67,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "seen_by",
             "ages",
             "copies",
+            "asset_files",
             "ffmpeg",
         ],
     ),

@@ -1,6 +1,7 @@
 //! Videos: how they come in, what is made of them, and how they are listed, read and changed.
 
 pub mod ages;
+pub mod asset_files;
 pub mod clip;
 mod copies;
 pub mod encode;

@@ -18,9 +18,10 @@ use vsd_events::service::EventService;
 use vsd_gateway::state::{chunk_cache_bytes, small_cache_bytes};
 use vsd_library::{
     Library,
+    asset_files::AssetFiles,
     clip::service::Clipper,
     encode::{EncodeTasks, encoder_host::NodeEncoderHost, original::WorkerTools},
-    thumbnails::{files::ThumbnailFiles, pictures::Pictures, service::Thumbnails},
+    thumbnails::{pictures::Pictures, service::Thumbnails},
     upload::sessions::Uploader,
     videos::{reader::NodeReader, unstored_chunks::UnstoredChunks},
 };
@@ -131,7 +132,7 @@ fn thumbnails(
     tools: &WorkerTools,
     key: Option<StorageKey>,
 ) -> Thumbnails {
-    let files = ThumbnailFiles::open(&config.node.data_dir, key);
+    let files = AssetFiles::open(&config.node.data_dir, "thumbnails", key);
     let pictures = Pictures::new(tools.ffmpeg.clone(), small_cache_bytes(config));
     Thumbnails::new(meta.clone(), tools.library.clone(), tools.reader.clone(), pictures, files)
 }

@@ -4,6 +4,5 @@
 //! fetches it from there and keeps it too, or makes it itself if that worker is away. Thumbnails
 //! are no part of the stored data: one that is lost or damaged is made again.
 
-pub mod files;
 pub mod pictures;
 pub mod service;

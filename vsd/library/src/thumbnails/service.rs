@@ -32,11 +32,11 @@ use vsd_core_state::{
 };
 use vsd_meta::Meta;
 
-use super::{
-    files::ThumbnailFiles,
-    pictures::{PROCESSES_MAX, Pictures, no_picture},
+use super::pictures::{PROCESSES_MAX, Pictures, no_picture};
+use crate::{
+    asset_files::AssetFiles,
+    videos::{lookup::PlayableVideo, media::Media, reader::NodeReader, service::Library},
 };
-use crate::videos::{lookup::PlayableVideo, media::Media, reader::NodeReader, service::Library};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const WORKER_TIMEOUT: Duration = Duration::from_secs(10);
@@ -54,7 +54,7 @@ const BATCH_GAP_MAX: Duration = Duration::from_secs(60);
 #[derive(Debug)]
 pub struct Thumbnails {
     pub pictures: Pictures,
-    files: ThumbnailFiles,
+    files: AssetFiles,
     meta: Meta,
     library: Library,
     reader: Arc<NodeReader>,
@@ -90,7 +90,7 @@ impl Thumbnails {
         library: Library,
         reader: Arc<NodeReader>,
         pictures: Pictures,
-        files: ThumbnailFiles,
+        files: AssetFiles,
     ) -> Self {
         Self { pictures, files, meta, library, reader, made: 0.into() }
     }

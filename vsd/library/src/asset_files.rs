@@ -1,4 +1,5 @@
-//! The thumbnails on this node's disk, with one file for each asset (`internals/formats.md#thumbnails`).
+//! What this node has derived from videos, such as thumbnails, with one file for each asset
+//! (`internals/formats.md#thumbnails`).
 //!
 //! Files are not synced. One that is torn, of another version, or under another key fails its
 //! check, and counts as missing.
@@ -18,22 +19,22 @@ use vsd_core_engine::storage::cipher::{StorageKey, Tag};
 
 /// All methods block.
 #[derive(Debug)]
-pub struct ThumbnailFiles {
+pub struct AssetFiles {
     folder: PathBuf,
     key: Option<StorageKey>,
     /// The assets that have a file, so that an idle node leaves its disk alone.
     kept: Mutex<BTreeSet<AssetId>>,
 }
 
-impl ThumbnailFiles {
-    /// Each key has its own folder. Those of other keys are deleted, so that no readable picture
+impl AssetFiles {
+    /// Each key has its own folder. Those of other keys are deleted, so that nothing readable
     /// stays behind when encryption at rest is turned on.
-    pub fn open(data_dir: &Path, key: Option<StorageKey>) -> Self {
-        let root = data_dir.join("thumbnails");
+    pub fn open(data_dir: &Path, name: &str, key: Option<StorageKey>) -> Self {
+        let root = data_dir.join(name);
         let folder = root.join(key.as_ref().map_or("plain".to_owned(), |key| key.id().to_string()));
         for other in paths_in(&root).filter(|other| *other != folder) {
             if let Err(error) = fs::remove_dir_all(&other) {
-                tracing::warn!(path = %other.display(), %error, "cannot delete old thumbnails");
+                tracing::warn!(path = %other.display(), %error, "cannot delete the files of another key");
             }
         }
 
@@ -41,23 +42,28 @@ impl ThumbnailFiles {
         Self { kept: Mutex::new(numbers.map(AssetId).collect()), folder, key }
     }
 
-    pub(super) fn kept(&self) -> BTreeSet<AssetId> {
+    pub fn kept(&self) -> BTreeSet<AssetId> {
         lock(&self.kept).clone()
     }
 
-    pub(super) fn read(&self, asset: AssetId, version: &str) -> Option<Bytes> {
-        let mut file = fs::read(self.path(asset)).ok()?;
-        let (digest, rest) = file.split_first_chunk_mut::<32>()?;
-        let (tag, jpeg) = rest.split_first_chunk_mut()?;
-
-        let is_readable = self.key.as_ref().is_none_or(|key| key.decrypt(digest, *tag, jpeg));
-        (is_readable && digest_of(version, jpeg) == *digest).then(|| Bytes::copy_from_slice(jpeg))
+    pub fn has(&self, asset: AssetId) -> bool {
+        lock(&self.kept).contains(&asset)
     }
 
-    pub(super) fn write(&self, asset: AssetId, version: &str, jpeg: &[u8]) -> io::Result<()> {
+    pub fn read(&self, asset: AssetId, version: &str) -> Option<Bytes> {
+        let mut file = fs::read(self.path(asset)).ok()?;
+        let (digest, rest) = file.split_first_chunk_mut::<32>()?;
+        let (tag, content) = rest.split_first_chunk_mut()?;
+
+        let is_readable = self.key.as_ref().is_none_or(|key| key.decrypt(digest, *tag, content));
+        (is_readable && digest_of(version, content) == *digest)
+            .then(|| Bytes::copy_from_slice(content))
+    }
+
+    pub fn write(&self, asset: AssetId, version: &str, content: &[u8]) -> io::Result<()> {
         // The digest names the content, so no other bytes are ever encrypted under that name.
-        let digest = digest_of(version, jpeg);
-        let mut body = jpeg.to_vec();
+        let digest = digest_of(version, content);
+        let mut body = content.to_vec();
         let tag =
             self.key.as_ref().map_or_else(Tag::default, |key| key.encrypt(&digest, &mut body));
 
@@ -67,12 +73,12 @@ impl ThumbnailFiles {
         written.inspect_err(|_| self.remove(asset))
     }
 
-    pub(super) fn remove(&self, asset: AssetId) {
+    pub fn remove(&self, asset: AssetId) {
         lock(&self.kept).remove(&asset);
         if let Err(error) = fs::remove_file(self.path(asset))
             && error.kind() != ErrorKind::NotFound
         {
-            tracing::warn!(%asset, %error, "cannot delete a thumbnail; will retry at the next start");
+            tracing::warn!(%asset, folder = %self.folder.display(), %error, "cannot delete a file; will retry at the next start");
         }
     }
 
@@ -81,8 +87,8 @@ impl ThumbnailFiles {
     }
 }
 
-fn digest_of(version: &str, jpeg: &[u8]) -> [u8; 32] {
-    Hash::of(&[version.as_bytes(), jpeg].concat()).0
+fn digest_of(version: &str, content: &[u8]) -> [u8; 32] {
+    Hash::of(&[version.as_bytes(), content].concat()).0
 }
 
 /// Nothing for a folder that cannot be read.
@@ -100,10 +106,10 @@ mod tests {
         let asset = AssetId(7);
 
         for key in [None, Some(StorageKey::new(&[1; 32]))] {
-            ThumbnailFiles::open(dir.path(), key.clone())
+            AssetFiles::open(dir.path(), "thumbnails", key.clone())
                 .write(asset, "v1", b"picture")
                 .expect("the disk works");
-            let files = ThumbnailFiles::open(dir.path(), key.clone());
+            let files = AssetFiles::open(dir.path(), "thumbnails", key.clone());
             assert_eq!(files.kept(), [asset].into());
             assert_eq!(files.read(asset, "v1").expect("the disk works"), "picture");
             assert_eq!(files.read(asset, "v2"), None);
