@@ -60,6 +60,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "clip",
             "thumbnails",
             "encode",
+            "frames",
             "videos",
             "upload",
             "saved_facts",

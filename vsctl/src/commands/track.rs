@@ -9,7 +9,7 @@ use vs_client::{rpc, sidecar::encoding::parse_encoding};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::JobId,
-    media::{rendition::Rendition, transcript::Transcript},
+    media::{rendition::Rendition, screen_text::SCREEN_TEXT, transcript::Transcript},
     text::sanitize,
 };
 use vs_json::{values::non_empty, video::TrackRow};
@@ -42,7 +42,8 @@ const ADD_AFTER_HELP: &str = "\
 Examples:
   vsctl track add 8f3c2a1e 720p,360p --wait
   vsctl track add @last film.de.srt
-  vsctl track add @last transcript --language de";
+  vsctl track add @last transcript --language de
+  vsctl track add @last screen-text";
 
 const RM_AFTER_HELP: &str = "\
 Examples:
@@ -90,7 +91,7 @@ pub(crate) struct VideoArg {
 pub(crate) struct AddArgs {
     #[command(flatten)]
     pub(crate) video: VideoArg,
-    /// auto, a list such as 720p,360p,a0-aac, transcript, or a file
+    /// auto, a list such as 720p,360p,a0-aac, transcript, screen-text, or a file
     what: String,
     /// Subtitle or speech language [default: by file name, or detected]
     #[arg(long, value_name = "CODE")]
@@ -212,6 +213,8 @@ async fn add(
         "already has this file"
     } else if Transcript::is_named(&what) {
         "already has this transcript"
+    } else if what == SCREEN_TEXT {
+        "already has its screen text"
     } else {
         "already has these renditions, or its resolution is too low"
     };

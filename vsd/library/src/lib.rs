@@ -6,6 +6,7 @@ pub mod clip;
 mod copies;
 pub mod encode;
 pub mod ffmpeg;
+pub mod frames;
 pub mod grpc;
 pub mod inbox;
 pub mod kept;

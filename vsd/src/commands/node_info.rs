@@ -12,9 +12,13 @@ use vsd_access::local_users::{LOCAL_USERS_CHECK, LocalUsers};
 use vsd_admin::service::FailedChecks;
 use vsd_base::config::Config;
 use vsd_cluster::{disks::keeper::DiskKeeper, journal::given_up::keeper::GivenUpKeeper};
-use vsd_core_media::encode::transcript::Transcriber;
+use vsd_core_media::encode::{screen_text::ScreenReader, transcript::Transcriber};
 use vsd_core_state::meta::table::Role;
-use vsd_library::{encode::whisper::Whisper, videos::usage::Usage};
+use vsd_library::{
+    encode::whisper::Whisper,
+    frames::{tesseract::Tesseract, vision::Vision},
+    videos::usage::Usage,
+};
 use vsd_live::presence::Presence;
 use vsd_meta::service::cluster_view::NodeInfoSource;
 use vsd_store::storage::{key_file::key_file, reserve::MetaReserve, store::ChunkStore};
@@ -46,6 +50,7 @@ pub(super) fn local_node_info(
     let gateway_url = config.gateway.url.clone();
     let is_worker = config.node.roles.contains(&Role::Worker);
     let whisper = Whisper::new(config);
+    let tesseract = Tesseract::new(&config.media);
     let store = store.clone();
     let data_dir_names = FailureDomains::of(&config.node.data_dir).names();
     let reserve = reserve.clone();
@@ -94,6 +99,8 @@ pub(super) fn local_node_info(
             gateway_url: gateway_url.clone(),
             filling_percent: store.filling_percent(),
             transcribes: is_worker && whisper.is_installed(),
+            reads_screens: is_worker && tesseract.is_installed(),
+            has_vision: is_worker && Vision::is_installed(),
             rtmp_server: presence.rtmp_server(),
             viewers: presence.viewers(),
             has_viewers: usage.get().and_then(Weak::upgrade).is_some_and(|it| it.has_viewers()),

@@ -135,7 +135,8 @@ impl fmt::Display for TrackChoice {
 
 fn is_candidate(track: &Track, kind: TrackKind) -> bool {
     let is_forced = kind == TrackKind::Subtitle && track.has_flag(TrackFlag::Forced);
-    track.kind == kind && !is_forced && !track.has_flag(TrackFlag::Commentary)
+    let is_extra = track.has_flag(TrackFlag::Commentary) || track.is_screen_text();
+    track.kind == kind && !is_forced && !is_extra
 }
 
 /// The positions of the candidates without a language. A rendition is the same track again.

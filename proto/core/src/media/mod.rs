@@ -14,5 +14,6 @@ pub mod picture;
 pub mod rendition;
 #[doc(hidden)]
 pub mod sample_mp4;
+pub mod screen_text;
 pub mod spatial;
 pub mod transcript;

@@ -2677,6 +2677,11 @@ pub struct NodeReport {
     /// Whether a stored video was played through it within the last 30 seconds.
     #[prost(bool, tag = "18")]
     pub has_viewers: bool,
+    /// Whether the node is a worker with Tesseract, and whether it is one with `vsd-vision`.
+    #[prost(bool, tag = "19")]
+    pub reads_screens: bool,
+    #[prost(bool, tag = "20")]
+    pub has_vision: bool,
 }
 /// Something that is wrong with one chunk directory.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -335,8 +335,7 @@ impl Exporter<'_> {
         }
 
         let added = AddedTracks::of(&manifest, &detail);
-        let is_beside = |it: &&Track| matches!(it.kind, TrackKind::Subtitle | TrackKind::Poster);
-        for track in manifest.tracks.iter().filter(is_beside) {
+        for track in manifest.tracks.iter().filter(|track| track.is_sidecar()) {
             let paths = paths_beside(&video.written.path, track);
             let path = self.take_path(&mut video, track, paths).await;
             video.written.beside.push(track_file(track, added.contains(track), path));

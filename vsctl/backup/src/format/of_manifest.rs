@@ -20,7 +20,7 @@ pub(crate) fn needed_tracks(manifest: &VideoManifest, has_original: bool) -> Vec
         TrackKind::Video | TrackKind::Audio => {
             !has_original && !Rendition::can_be_remade(track, &manifest.tracks)
         }
-        _ => true,
+        _ => !track.is_screen_text(),
     };
     let mut tracks: Vec<_> = manifest.tracks.iter().filter(is_needed).collect();
 

@@ -1,11 +1,14 @@
-//! The checks of one node for its search index and for transcripts. They only warn, since no video
-//! depends on either.
+//! The checks of one node for its search index, for transcripts and for screen text. They only warn, since no video
+//! depends on those.
 
 use vs_core::{text::counted, unit::human_bytes};
 use vs_wire::v1::{self, IndexState};
 use vsd_base::config::Config;
 use vsd_core_state::meta::table::SettingName;
-use vsd_library::{encode::whisper::Whisper, videos::transcripts::HOW_TO_GET_WHISPER};
+use vsd_library::{
+    encode::whisper::Whisper,
+    videos::{screen_text::HOW_TO_GET_TESSERACT, transcripts::HOW_TO_GET_WHISPER},
+};
 use vsd_store::storage::key_file::key_file;
 
 use super::check::Check;
@@ -13,9 +16,21 @@ use crate::node::Node;
 
 const LAG_MAX: u64 = 1_000;
 
-pub(crate) async fn run(config: &Config, node: &Node) -> [Check; 3] {
+pub(crate) async fn run(config: &Config, node: &Node) -> Vec<Check> {
     let index = node.search.index().await;
-    [state_of(&index), privacy(config, node, &index), transcripts(config, node)]
+    let mut checks =
+        vec![state_of(&index), privacy(config, node, &index), transcripts(config, node)];
+    checks.extend(screen_text(node));
+    checks
+}
+
+/// Checked only while `screen_text.auto` is on, whose jobs would otherwise wait for ever.
+fn screen_text(node: &Node) -> Option<Check> {
+    let is_automatic = node.meta.local().view().setting(SettingName::ScreenTextAuto) == Ok(1);
+    let is_missing = !node.library.has_screen_reader();
+    let detail = if is_missing { "no running worker has Tesseract" } else { "read with Tesseract" };
+    is_automatic
+        .then(|| Check::new("screen-text", detail).warn_if(is_missing, HOW_TO_GET_TESSERACT))
 }
 
 fn state_of(index: &v1::SearchIndex) -> Check {

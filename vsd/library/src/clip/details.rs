@@ -47,7 +47,7 @@ impl ClipUpload {
         let kept = frames.kept();
         let owners = clipper.uploader.meta().local().view().track_owners(asset)?;
         let mut sidecars = Vec::new();
-        for track in &media.tracks {
+        for track in media.tracks.iter().filter(|track| track.is_sidecar()) {
             let is_by_person =
                 owners.is_added(&track.name) && !track.has_flag(TrackFlag::Generated);
             if track.kind == TrackKind::Subtitle {

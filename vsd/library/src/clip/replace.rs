@@ -260,7 +260,9 @@ impl Clipper {
             add(v1::AddTrackRequest { sidecar: Some(sidecar), ..Default::default() }).await?;
         }
 
-        let is_left = |track: &&Track| track.kind == TrackKind::Subtitle && !is_carried_over(track);
+        let is_left = |track: &&Track| {
+            track.kind == TrackKind::Subtitle && !track.is_screen_text() && !is_carried_over(track)
+        };
         if let left @ 1.. = media.tracks.iter().filter(is_left).count() {
             notices.push(format!(
                 "did not keep {} from the previous file",

@@ -13,6 +13,7 @@ pub mod whisper;
 
 use std::sync::Arc;
 
+use futures::future::{join, join_all};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use vs_core::error::Failure;
 use vsd_base::{boxed, config::Config};
@@ -28,7 +29,7 @@ use vsd_core_media::{
 };
 use vsd_core_state::meta::table::Role;
 
-use crate::encode::encoder_host::NodeEncoderHost;
+use crate::{encode::encoder_host::NodeEncoderHost, frames::tesseract::Tesseract};
 use original::WorkerTools;
 use whisper::Whisper;
 
@@ -54,7 +55,7 @@ impl EncodeTasks {
             let scrub_rate = config.storage.paced_scrub_rate().0;
             running.spawn(check_tracks(tools.clone(), encoder_host.clone(), scrub_rate));
             running.spawn(make_pieces(tools.host.clone(), encoder_host));
-            running.spawn(work(tools, Whisper::new(config)));
+            running.spawn(work(tools, Whisper::new(config), Tesseract::new(&config.media)));
         }
         running
     }
@@ -86,16 +87,14 @@ async fn make_pieces(host: Arc<DaemonHost>, encoder_host: Arc<NodeEncoderHost>) 
     Box::pin(keep_making_pieces(&*host, &*encoder_host)).await;
 }
 
-async fn work(tools: WorkerTools, whisper: Whisper) {
+async fn work(tools: WorkerTools, whisper: Whisper, tesseract: Tesseract) {
     let host = &*tools.host;
     let warn = |job, failure: &Failure| tracing::warn!(%job, %failure, "cannot make a track");
-    let encode = |lane| Box::pin(keep_encoding(lane, host, &*tools.ffmpeg, &tools, &whisper, warn));
-    futures::future::join5(
-        Box::pin(keep_planning(host, Planned::Renditions)),
-        Box::pin(keep_planning(host, Planned::Probes)),
-        Box::pin(keep_planning(host, Planned::Captions)),
-        encode(Lane::Media),
-        encode(Lane::Transcripts),
-    )
-    .await;
+
+    let planned = [Planned::Renditions, Planned::Probes, Planned::Captions, Planned::ScreenText];
+    let planners = planned.map(|planned| Box::pin(keep_planning(host, planned)));
+    let lanes = [Lane::Media, Lane::Transcripts, Lane::ScreenText].map(|lane| {
+        Box::pin(keep_encoding(lane, host, &*tools.ffmpeg, &tools, &whisper, &tesseract, warn))
+    });
+    join(join_all(planners), join_all(lanes)).await;
 }

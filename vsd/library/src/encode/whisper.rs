@@ -9,7 +9,10 @@ use vs_core::{
 };
 use vsd_base::config::{Config, MediaConfig, SpeechConfig};
 use vsd_core_media::{
-    encode::transcript::{SAMPLE_RATE, Transcriber, Transcription, Utterance},
+    encode::{
+        encoder::Priority,
+        transcript::{SAMPLE_RATE, Transcriber, Transcription, Utterance},
+    },
     upload::host::ProcessError,
 };
 
@@ -94,7 +97,13 @@ impl Transcriber for Whisper {
             .chain(ARGS.split(' '))
             .collect();
 
-        let run = output_for_input(&self.limits, &self.speech.program, &args, wave_file(samples));
+        let run = output_for_input(
+            &self.limits,
+            &self.speech.program,
+            &args,
+            wave_file(samples),
+            Priority::Low,
+        );
         let printed = run.await.map_err(|error| match error {
             ProcessError::NotRunnable(failure) => failure.hint(HOW_TO_GET_WHISPER),
             error => Failure::from(error)

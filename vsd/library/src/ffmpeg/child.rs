@@ -1,4 +1,4 @@
-//! Runs ffprobe, ffmpeg and whisper.cpp on untrusted files.
+//! Runs ffprobe, ffmpeg and the programs that recognise speech, text and pictures on untrusted files.
 //!
 //! Each has a process group of its own, low priority, no terminal, limited memory and processor
 //! time, and cannot write a regular file (its outputs are pipes). It is stopped with SIGTERM, then
@@ -22,7 +22,7 @@ use nix::{
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::unix::pipe,
-    process::{Child, ChildStderr, ChildStdout, Command},
+    process::{Child, ChildStderr, ChildStdin, ChildStdout, Command},
     task::JoinHandle,
     time::timeout,
 };
@@ -86,7 +86,7 @@ const NOT_STARTED: [i32; 2] = [126, 127];
 #[derive(Debug)]
 pub(crate) struct ChildProcess {
     child: Child,
-    stdout: ChildStdout,
+    pub(crate) stdout: ChildStdout,
     /// The pipes that the child writes to as [`FIRST_OUTPUT_FD`] and the descriptors after it.
     pub(crate) outputs: Vec<pipe::Receiver>,
     stderr_head: JoinHandle<String>,
@@ -104,6 +104,19 @@ impl ChildProcess {
         priority: Priority,
     ) -> std::io::Result<Self> {
         Self::spawn(Limits::new(media, priority).wrap(program), args, pipes, inputs, Stdio::null())
+    }
+
+    /// Starts a program that answers one input after another. Also returns its standard input.
+    pub(crate) fn start_with_input(
+        media: &MediaConfig,
+        program: &Path,
+        args: &[&str],
+        priority: Priority,
+    ) -> std::io::Result<(Self, ChildStdin)> {
+        let command = Limits::new(media, priority).wrap(program);
+        let mut started = Self::spawn(command, args, 0, Vec::new(), Stdio::piped())?;
+        let stdin = started.child.stdin.take().ok_or(ErrorKind::BrokenPipe)?;
+        Ok((started, stdin))
     }
 
     fn spawn(
@@ -463,8 +476,9 @@ pub(crate) async fn output_for_input(
     program: &Path,
     args: &[&str],
     input: Vec<u8>,
+    priority: Priority,
 ) -> Result<Vec<u8>, ProcessError> {
-    let command = Limits::new(media, Priority::Low).wrap(program);
+    let command = Limits::new(media, priority).wrap(program);
     run_to_end(media, command, program, args, "standard input", Some(input), ANSWER_BYTES_MAX).await
 }
 

@@ -239,7 +239,7 @@ fn files_of(
     let with_any_extension = format!("{stem}.video");
     for track in &asset.tracks {
         let is_of_series = Artwork::of_track(&track.name).is_some_and(Artwork::is_of_series);
-        if matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster) && !is_of_series {
+        if track.is_sidecar() && !is_of_series {
             let free_name = paths_beside(Path::new(&with_any_extension), track)
                 .map(|path| path.to_string_lossy().into_owned())
                 .find(|name| taken.insert(name.clone()));

@@ -38,6 +38,7 @@ pub mod reader;
 pub mod redundancy;
 pub mod related;
 pub mod replicas;
+pub mod screen_text;
 pub mod segments;
 pub mod selection;
 pub(crate) mod service;

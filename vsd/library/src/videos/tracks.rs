@@ -10,6 +10,7 @@ use vs_core::{
         details::{TrackDetails, TrackFlag},
         picture::poster_codec,
         rendition::Rendition,
+        screen_text::SCREEN_TEXT,
         transcript::Transcript,
     },
     text::sanitize,
@@ -43,7 +44,7 @@ use super::{
 use crate::upload::sidecar::sidecar_from_wire;
 
 impl Library {
-    /// Adds a subtitle or a poster at once, or opens a job that makes renditions or a transcript.
+    /// Adds a subtitle or a poster at once, or opens a job that makes renditions, a transcript or screen text.
     #[boxed]
     pub async fn add_track(
         &self,
@@ -75,6 +76,9 @@ impl Library {
         let presentation = Presentation::load(&state.view(), asset)?.ok_or_else(not_indexed)?;
         let tracks = if Transcript::is_named(&request.renditions) {
             Vec::from_iter(self.missing_transcript(asset, &request.renditions)?)
+        } else if request.renditions == SCREEN_TEXT {
+            find_own_content(&state.view(), &call.caller, &request.video)?;
+            Vec::from_iter(self.missing_screen_text(asset)?)
         } else {
             find_own_content(&state.view(), &call.caller, &request.video)?;
             // Those that have failed are tried again.

@@ -139,11 +139,7 @@ impl<'a> VideoWriter<'a> {
 
         // The video gets its JSON file even if a subtitle is lost, since that says who may see it.
         let mut beside = Vec::new();
-        for track in asset
-            .tracks
-            .iter()
-            .filter(|it| matches!(it.kind, TrackKind::Subtitle | TrackKind::Poster))
-        {
+        for track in asset.tracks.iter().filter(|track| track.is_sidecar()) {
             let written = self.write_track(&source, track, paths_beside(&main.path, track)).await?;
             beside.extend(written.map(|file| (track, file)));
         }

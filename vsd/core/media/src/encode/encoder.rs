@@ -1,14 +1,12 @@
 //! ffmpeg as workers use it: it is fed a stored track, and needs no file.
 
 use bytes::Bytes;
-use futures::{SinkExt, StreamExt, channel::mpsc, stream};
+use futures::{SinkExt, StreamExt, channel::mpsc, stream, stream::BoxStream};
 use vs_core::{
     error::{ErrorCode, Failure},
     manifest::Track,
 };
-use vsd_core_cluster::cluster::NodeHost;
 
-use super::new_track::NewTrack;
 use crate::{
     packaging::retime::Retimer,
     upload::{ffmpeg_args::FfmpegVersion, host::Program},
@@ -36,16 +34,18 @@ pub trait Encoder: Sync {
     ) -> impl Future<Output = Result<Self::Process, Failure>> + Send;
 }
 
-/// Sends the stored track to ffmpeg. Returns whether ffmpeg took all of it.
-pub(super) async fn feed<N: NodeHost>(
-    new: &NewTrack<'_, N>,
+/// Sends a stored track to ffmpeg. Returns whether ffmpeg took all of it.
+///
+/// # Errors
+/// When a chunk cannot be read.
+pub async fn feed(
     track: &Track,
+    mut chunks: BoxStream<'_, Result<Bytes, Failure>>,
     mut input: mpsc::Sender<Bytes>,
 ) -> Result<bool, Failure> {
     let (mut retimer, init) = Retimer::new(&track.init);
     let mut slices = vec![init];
 
-    let mut chunks = new.read_source(track);
     while let Some(chunk) = chunks.next().await {
         slices.extend(retimer.push(chunk?));
         let mut batch = stream::iter(std::mem::take(&mut slices)).map(Ok);

@@ -13,6 +13,7 @@ pub mod planner;
 pub mod renditions;
 pub mod reprocess;
 mod revision;
+pub mod screen_text;
 pub mod stored_check;
 pub mod transcript;
 pub mod worker;

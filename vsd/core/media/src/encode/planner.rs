@@ -1,6 +1,6 @@
 //! Opens a job for each video with a missing rendition: one that its upload asked for, or one that
 //! browsers need. Also opens one for each video that an earlier release has probed or has copied wrongly, and for each that
-//! has closed captions or is to get a transcript.
+//! has closed captions or is to get a transcript or screen text.
 //!
 //! Every worker does this; the log takes one such job for an asset. Few are open at a time, so the
 //! library is the queue.
@@ -15,7 +15,8 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
     manifest::{Track, TrackKind},
     media::{
-        captions::CAPTIONS_JOB, details::TrackFlag, rendition::Rendition, transcript::Transcript,
+        captions::CAPTIONS_JOB, details::TrackFlag, rendition::Rendition, screen_text::SCREEN_TEXT,
+        transcript::Transcript,
     },
 };
 use vsd_core_cluster::cluster::{BackgroundWork, MetaState, NodeHost, Unavailable};
@@ -25,8 +26,7 @@ use vsd_core_state::meta::{
 };
 
 use super::{
-    blockers::has_room_for, captions::is_captions_job, ladder::missing_renditions,
-    transcript::transcript_of,
+    blockers::has_room_for, captions::is_captions_job, ladder::missing_renditions, worker::Lane,
 };
 use crate::packaging::presentation::Presentation;
 
@@ -40,7 +40,8 @@ const WAITING_JOBS_MAX: usize = 10;
 
 /// Few, so that the renditions of a new upload do not wait for an old library.
 const OPEN_PROBES_MAX: usize = 2;
-const WAITING_TRANSCRIPTS_MAX: usize = 2;
+/// For transcripts, and for screen text.
+const WAITING_RECOGNITIONS_MAX: usize = 2;
 
 /// What a planner opens jobs for. Each has its own, because it waits while its jobs do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,6 +50,7 @@ pub enum Planned {
     Probes,
     Captions,
     Transcripts,
+    ScreenText,
 }
 
 /// When a probe is opened again, if its job has failed by then.
@@ -66,6 +68,7 @@ pub async fn keep_planning(node: &impl NodeHost, planned: Planned) {
         Planned::Probes => BackgroundWork::PlanProbes,
         Planned::Captions => BackgroundWork::PlanCaptions,
         Planned::Transcripts => BackgroundWork::PlanTranscripts,
+        Planned::ScreenText => BackgroundWork::PlanScreenText,
     };
 
     let mut last_seen = None;
@@ -88,6 +91,7 @@ pub async fn keep_planning(node: &impl NodeHost, planned: Planned) {
                 Planned::Probes => plan_probe(node, asset, &mut opened_probes).await,
                 Planned::Captions => plan_captions(node, asset).await,
                 Planned::Transcripts => plan_transcript(node, asset).await,
+                Planned::ScreenText => plan_screen_text(node, asset).await,
             };
             let is_planned = is_planned.unwrap_or_else(|error| {
                 work.report(node, error);
@@ -250,25 +254,16 @@ async fn plan_transcript(node: &impl NodeHost, id: AssetId) -> Result<bool, Unav
             return Ok(false);
         }
 
-        let is_full_subtitles =
-            |track: &Track| track.kind == TrackKind::Subtitle && !track.has_flag(TrackFlag::Forced);
+        let is_full_subtitles = |track: &Track| {
+            track.kind == TrackKind::Subtitle
+                && !track.has_flag(TrackFlag::Forced)
+                && !track.is_screen_text()
+        };
         let has_audio = asset.tracks.iter().any(|track| track.kind == TrackKind::Audio);
         if !has_audio || asset.tracks.iter().any(is_full_subtitles) {
             return Ok(true);
         }
-
-        // What browsers need comes first, because a video takes one new track at a time.
-        let Some(presentation) = Presentation::load(&view, &asset)? else { return Ok(false) };
-        let awaits_renditions = !asset.has_automatic_job
-            && is_made_in_background(&view, &asset)?
-            && !missing_renditions(&presentation, Vec::new()).is_empty();
-        let mut waiting = view.jobs(None, PAGE_ITEMS_MAX)?;
-        let awaits_captions = asset.wants_captions()
-            || waiting
-                .iter()
-                .any(|job| job.asset == Some(id) && is_captions_job(job) && !job.state.is_over());
-        waiting.retain(|job| job.state == JobState::Waiting && transcript_of(job).is_some());
-        if awaits_renditions || awaits_captions || waiting.len() >= WAITING_TRANSCRIPTS_MAX {
+        if !may_recognise(&view, &asset, Lane::Transcripts)? {
             return Ok(false);
         }
     }
@@ -278,6 +273,47 @@ async fn plan_transcript(node: &impl NodeHost, id: AssetId) -> Result<bool, Unav
     let response =
         node.propose(Command::EncodeRequest { asset: id, renditions, is_automatic: false }).await?;
     Ok(response.into_result().is_ok())
+}
+
+/// Returns whether nothing is left to plan for the asset.
+async fn plan_screen_text(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailable> {
+    {
+        let state = node.local_state();
+        let view = state.view();
+        let asset = view.asset(id)?.filter(|asset| asset.state != AssetState::Dead);
+        let Some(asset) = asset.filter(|asset| asset.wants_screen_text) else { return Ok(true) };
+        if asset.is_finished() && asset.video_track().is_none() {
+            return Ok(true);
+        }
+
+        let is_on = view.setting(SettingName::ScreenTextAuto)? == 1;
+        let is_due = is_on && is_in_use(&view, &asset)? && asset.tier().is_none();
+        if !is_due || !may_recognise(&view, &asset, Lane::ScreenText)? {
+            return Ok(false);
+        }
+    }
+
+    let renditions = vec![SCREEN_TEXT.to_owned()];
+    let response =
+        node.propose(Command::EncodeRequest { asset: id, renditions, is_automatic: false }).await?;
+    Ok(response.into_result().is_ok())
+}
+
+/// Whether a job of a slow lane may be opened. What browsers need comes first, because a video takes one new track at a time.
+fn may_recognise(view: &View<'_>, asset: &AssetRecord, lane: Lane) -> Result<bool, Unavailable> {
+    let Some(presentation) = Presentation::load(view, asset)? else { return Ok(false) };
+    let awaits_renditions = !asset.has_automatic_job
+        && is_made_in_background(view, asset)?
+        && !missing_renditions(&presentation, Vec::new()).is_empty();
+
+    let jobs = view.jobs(None, PAGE_ITEMS_MAX)?;
+    let awaits_captions = asset.wants_captions()
+        || jobs
+            .iter()
+            .any(|job| job.asset == Some(asset.id) && is_captions_job(job) && !job.state.is_over());
+    let waiting = jobs.iter().filter(|job| job.state == JobState::Waiting && Lane::of(job) == lane);
+
+    Ok(!awaits_renditions && !awaits_captions && waiting.count() < WAITING_RECOGNITIONS_MAX)
 }
 
 /// Whether the asset gets a job for its renditions. Otherwise only what is watched is made.
@@ -299,7 +335,7 @@ fn waiting_jobs(node: &impl NodeHost) -> Result<usize, Unavailable> {
     Ok(jobs
         .iter()
         .filter(|job| {
-            job.kind == JobKind::Encode && transcript_of(job).is_none() && is_held(job.state)
+            job.kind == JobKind::Encode && Lane::of(job) == Lane::Media && is_held(job.state)
         })
         .count())
 }

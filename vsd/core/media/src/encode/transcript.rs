@@ -92,8 +92,11 @@ pub(super) async fn transcribe<N: NodeHost>(
     // Cameras call all audio English, so the language of the track is not believed.
     let mut draft =
         Draft { webvtt: EMPTY_WEBVTT.to_owned(), heard_ms: 0, language: wanted.language.clone() };
-    let ended =
-        try_join(feed(new, source, input), draft.listen_to(&mut process, transcriber)).await;
+    let ended = try_join(
+        feed(source, new.read_source(source), input),
+        draft.listen_to(&mut process, transcriber),
+    )
+    .await;
     process.kill().await;
     let (is_fed, ()) = ended?;
     if !is_fed {

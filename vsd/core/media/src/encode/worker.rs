@@ -1,5 +1,5 @@
 //! The jobs that one worker does alone, under a lease on the whole asset: it makes a track of a
-//! [complete rendition](super::renditions), of closed captions or of a transcript, or makes
+//! [complete rendition](super::renditions), of closed captions, of a transcript or of screen text, or makes
 //! [all tracks anew](super::reprocess).
 
 use std::{collections::BTreeMap, time::Duration};
@@ -23,6 +23,7 @@ use super::{
     new_track::{NewTrack, OneTrack},
     renditions::finish,
     reprocess::{Attempts, Originals, reprocess},
+    screen_text::{ScreenReader, is_screen_text_job, read_screen},
     transcript::{Transcriber, transcribe, transcript_of},
 };
 
@@ -30,11 +31,24 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// A job fails after this many failures in a row on one worker.
 const ATTEMPTS_MAX: u32 = 3;
 
-/// A transcript can take hours, and a rendition that somebody waits for must not queue behind it.
+/// Recognising speech or text can take hours, and a rendition that somebody waits for must not queue behind it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lane {
     Media,
     Transcripts,
+    ScreenText,
+}
+
+impl Lane {
+    pub(super) fn of(job: &JobRecord) -> Self {
+        if transcript_of(job).is_some() {
+            Self::Transcripts
+        } else if is_screen_text_job(job) {
+            Self::ScreenText
+        } else {
+            Self::Media
+        }
+    }
 }
 
 /// Does the jobs of one lane, one at a time. Never returns. `on_failure` is told of each failed
@@ -45,15 +59,22 @@ pub async fn keep_encoding(
     encoder: &impl Encoder,
     originals: &impl Originals,
     transcriber: &impl Transcriber,
+    screen_reader: &impl ScreenReader,
     on_failure: impl Fn(JobId, &Failure) + Send,
 ) {
     let host = OneTrack(node);
     let mut failures = BTreeMap::new();
     loop {
         node.idle(POLL_INTERVAL).await;
-        if lane == Lane::Transcripts && !transcriber.is_installed() {
+        let has_program = match lane {
+            Lane::Media => true,
+            Lane::Transcripts => transcriber.is_installed(),
+            Lane::ScreenText => screen_reader.is_installed(),
+        };
+        if !has_program {
             continue;
         }
+
         let next = next_job(node, lane).unwrap_or_else(|error| {
             BackgroundWork::Encode.report(node, error);
             None
@@ -82,6 +103,8 @@ pub async fn keep_encoding(
         let mut attempts: Attempts = failures.remove(&job.id).unwrap_or_default();
         let done = if let Some(transcript) = transcript_of(&job) {
             new.commit(Box::pin(transcribe(&new, &transcript, encoder, transcriber))).await
+        } else if is_screen_text_job(&job) {
+            new.commit(Box::pin(read_screen(&new, screen_reader))).await
         } else if is_captions_job(&job) {
             new.commit(Box::pin(extract_captions(&new, encoder, originals))).await
         } else if job.kind == JobKind::Encode {
@@ -121,8 +144,7 @@ fn next_job(node: &impl NodeHost, lane: Lane) -> Result<Option<(AssetId, JobReco
     let state = node.local_state();
     let view = state.view();
     for job in view.jobs(None, PAGE_ITEMS_MAX)? {
-        let is_in_lane = transcript_of(&job).is_some() == (lane == Lane::Transcripts);
-        if !job.kind.is_for_workers() || job.state.is_over() || !is_in_lane {
+        if !job.kind.is_for_workers() || job.state.is_over() || Lane::of(&job) != lane {
             continue;
         }
         let Some(asset) = view.asset(job.asset.unwrap_or_default())? else { continue };

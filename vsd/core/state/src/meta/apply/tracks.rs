@@ -18,6 +18,7 @@ use vs_core::{
         captions::{CAPTIONS_JOB, is_captions},
         details::TrackDetails,
         rendition::Rendition,
+        screen_text::SCREEN_TEXT,
         transcript::Transcript,
     },
 };
@@ -64,6 +65,7 @@ impl ApplyContext<'_, '_> {
         asset.has_automatic_job |= is_automatic;
         asset.renditions.values_mut().for_each(|record| record.failure = None);
         asset.wants_transcript &= !renditions.iter().any(|name| Transcript::is_named(name));
+        asset.wants_screen_text &= renditions != [SCREEN_TEXT];
         if let Some(source) = &mut asset.source {
             source.has_new_captions &= renditions != [CAPTIONS_JOB];
         }

@@ -132,6 +132,7 @@ impl ApplyContext<'_, '_> {
             redundancy: upload.redundancy,
             options: upload.options.clone(),
             wants_transcript: empty.wants_transcript && !upload.options.is_pack,
+            wants_screen_text: empty.wants_screen_text && !upload.options.is_pack,
             ..empty
         };
 
@@ -177,6 +178,7 @@ impl ApplyContext<'_, '_> {
             renditions: BTreeMap::new(),
             pieces_added: 0,
             wants_transcript: self.view().setting(SettingName::TranscriptsAuto)? == 1,
+            wants_screen_text: self.view().setting(SettingName::ScreenTextAuto)? == 1,
             is_unreadable: false,
             objects: Default::default(),
             lost_tracks: Vec::new(),

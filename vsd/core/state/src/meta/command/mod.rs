@@ -30,6 +30,7 @@ use vs_core::{
     media::{
         details::{TrackDetails, TrackFlag},
         index::IndexPage,
+        screen_text::SCREEN_TEXT,
     },
     version::PREVIOUS_VERSION,
 };
@@ -575,6 +576,10 @@ impl Command {
                 tracks.iter().any(|track| track.has_flag(TrackFlag::Hidden))
             }
             Self::TrackDescribe { details, .. } => details.flags.contains(&TrackFlag::Hidden),
+            Self::EncodeRequest { renditions, .. } => *renditions == [SCREEN_TEXT],
+            Self::SettingSet { name, .. } | Self::SettingReset { name } => {
+                matches!(name, SettingName::ScreenTextAuto | SettingName::DuplicatesAuto)
+            }
             Self::BackupNote(backup) => backup.coverage.is_some() || backup.encryption.is_some(),
             _ => false,
         }

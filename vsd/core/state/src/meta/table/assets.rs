@@ -269,6 +269,9 @@ pub struct AssetRecord {
     /// Whether the asset was uploaded while `transcripts.auto` was on, and has had no transcript job yet.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub wants_transcript: bool,
+    /// Whether the asset was uploaded while `screen_text.auto` was on, and has had no job for its screen text yet.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub wants_screen_text: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub assignment: Option<TierAssignment>,
     /// An object in its tier that is missing or changed. The asset is damaged while it has one.
@@ -640,9 +643,8 @@ impl AssetRecord {
     /// art and WebVTT of the file count too, because they cannot be told from what has replaced them.
     pub fn tracks_not_in(&self, file: &Hash) -> Vec<&Track> {
         let is_other_file = self.sha256 != Some(*file);
-        let is_missing = |track: &&Track| {
-            track.may_be_added() || (is_other_file && track.kind == TrackKind::Subtitle)
-        };
+        let is_missing =
+            |track: &&Track| track.may_be_added() || (is_other_file && track.is_sidecar());
         self.tracks.iter().filter(is_missing).collect()
     }
 
@@ -886,6 +888,7 @@ mod tests {
             renditions: BTreeMap::new(),
             pieces_added: number,
             wants_transcript: false,
+            wants_screen_text: true,
             is_unreadable: false,
             objects: ObjectHistory { written_index: number, ..ObjectHistory::default() },
             lost_tracks: vec![Hash::of(text.as_bytes())],

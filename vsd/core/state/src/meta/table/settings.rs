@@ -135,6 +135,10 @@ settings! {
         "maximum number of events to keep";
     TranscriptsAuto = "transcripts.auto", Switch, default 0, 0 => 1,
         "whether new videos without subtitles are transcribed";
+    ScreenTextAuto = "screen_text.auto", Switch, default 0, 0 => 1,
+        "whether the words on the screen of new videos are read, so that search finds them";
+    DuplicatesAuto = "duplicates.auto", Switch, default 0, 0 => 1,
+        "whether videos are fingerprinted; the first `vsctl duplicates` turns it on";
     TierAuto = "tier.auto", Switch, default 0, 0 => 1,
         "whether videos move to the default tier automatically, and move back when watched";
     TierAfter = "tier.after", Milliseconds, default 90 * DAY, 0 => 36_500 * DAY,
