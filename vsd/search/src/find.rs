@@ -1,7 +1,7 @@
 //! One search: takes the steps of its query until the page is full, and then finds the moments.
 
 use std::{
-    collections::HashSet,
+    collections::{HashMap, HashSet},
     ops::Range,
     sync::atomic::Ordering::Relaxed,
     time::{Duration, Instant},
@@ -11,7 +11,7 @@ use prost::Message;
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::VideoId,
+    id::{AssetId, VideoId},
     sync::lock,
 };
 use vs_json::filter::{Filter, Sort};
@@ -32,8 +32,10 @@ use vsd_core_state::access::caller::Caller;
 use vsd_library::videos::{browse::series_to_wire, list::PAGE_BYTES_MAX};
 
 use crate::{
+    duplicates::count_videos,
     engine::{Engine, no_index},
     service::SearchService,
+    sightings::Sightings,
 };
 
 /// The rest of a longer text is ignored.
@@ -76,6 +78,8 @@ struct Search<'a> {
     seen: HashSet<VideoId>,
     /// The number of all matches by name, which is known without listing them.
     named: usize,
+    /// Present if pictures are searched instead of words.
+    sightings: Option<Sightings>,
 }
 
 impl SearchService {
@@ -119,11 +123,18 @@ impl SearchService {
             found_by_rest: None,
             seen: HashSet::new(),
             named: 0,
+            sightings: None,
         };
 
-        search.take_steps().await?;
+        if request.seen {
+            search.add_seen().await?;
+        } else {
+            search.take_steps().await?;
+        }
+
         // Nearly any few letters are somewhere in a long title, so these would only bury real matches.
-        let is_by_letters = request.fuzzy && search.found() == 0 && !search.query.terms.is_empty();
+        let may_be_fuzzy = request.fuzzy && !request.seen && !search.query.terms.is_empty();
+        let is_by_letters = may_be_fuzzy && search.found() == 0;
         if is_by_letters {
             search.add_with_letters().await?;
         }
@@ -215,6 +226,39 @@ impl Search<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Adds the videos with a picture that fits the text. A date in it narrows the search, and is not looked for.
+    async fn add_seen(&mut self) -> Result<(), Failure> {
+        if self.query.terms.is_empty() {
+            let failure = Failure::new(ErrorCode::Invalid, "there is nothing to look for");
+            return Err(failure.hint("describe the picture, as in `child on a red bicycle`"));
+        }
+        let (date, rest) = self.query.date_and_rest().unzip();
+        let text = rest.map_or_else(|| self.text.to_owned(), |rest| rest.words().join(" "));
+        let found = self.service.frames.seen_assets(text).await?;
+
+        let videos = self.in_catalog(|listings| listings.videos_by_asset()).await?;
+        let unsampled = found.unsampled.unwrap_or_default();
+        let mut sightings = Sightings {
+            starts_ms: HashMap::new(),
+            pending: count_videos(&unsampled.pending, &videos),
+            skipped: count_videos(&unsampled.skipped, &videos),
+        };
+
+        let mut ids = Vec::new();
+        for v1::SeenAsset { asset, starts_ms } in found.assets {
+            for &id in videos.get(&AssetId(asset)).into_iter().flatten() {
+                ids.push(id);
+                sightings.starts_ms.insert(id, starts_ms.clone());
+            }
+        }
+        if let Some(date) = &date {
+            self.in_catalog(|listings| listings.retain_recorded_in(&mut ids, date)).await?;
+        }
+
+        self.sightings = Some(sightings);
+        self.add(&ids).await
     }
 
     /// Returns how many catalog videos are needed to fill the page. Unlimited with a filter, which
@@ -377,6 +421,9 @@ impl Search<'_> {
     }
 
     async fn add_moments(&mut self, videos: &mut [v1::Video]) {
+        if let Some(sightings) = &self.sightings {
+            return videos.iter_mut().for_each(|video| sightings.add_moments(id_of(video), video));
+        }
         let Ok(engine) = self.engine else { return };
         let read = engine.passages(&Vec::from_iter(videos.iter().map(id_of))).await;
         let Some(all_passages) = self.unless_failed(read) else { return };
@@ -424,6 +471,10 @@ impl Search<'_> {
     }
 
     fn notice(&self) -> String {
+        if let Some(sightings) = &self.sightings {
+            return sightings.notice();
+        }
+
         let is_behind =
             self.service.indexer.as_ref().is_some_and(|indexer| lock(&indexer.failure).is_some());
         match self.engine {

@@ -6,12 +6,15 @@
 //!   against the metadata before it is listed, counted or quoted.
 //! - Titles are found without an index.
 
+mod duplicates;
 mod engine;
 mod find;
+mod frames;
 pub mod grpc;
 mod indexer;
 mod opensearch;
 pub mod service;
+mod sightings;
 mod sqlite;
 #[cfg(test)]
 mod tests;

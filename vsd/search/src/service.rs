@@ -20,12 +20,14 @@ use vsd_base::{
     config::Config,
     metrics::{Histogram, Metrics, Value},
 };
+use vsd_core_engine::storage::cipher::StorageKey;
 use vsd_core_state::meta::{EventsCommand, table::Role};
 use vsd_library::{Library, videos::reader::NodeReader};
 use vsd_meta::Meta;
 
 use crate::{
     engine::{Engine, INDEX_FORMAT, Origin},
+    frames::index::FrameIndex,
     indexer::Indexer,
     opensearch::index::OpenSearchEngine,
     sqlite::files::SqliteEngine,
@@ -41,6 +43,7 @@ pub struct SearchService {
     pub library: Library,
     /// `None` on a node that keeps no index.
     pub(crate) indexer: Option<Indexer>,
+    pub(crate) frames: FrameIndex,
     pub(crate) slots: Semaphore,
     /// When a search last found the engine away.
     pub(crate) engine_failed_at: Mutex<Option<Instant>>,
@@ -52,6 +55,8 @@ impl SearchService {
     /// Rewrites this node's index without the words of purged videos. It fails until the index has all events up to this one.
     #[boxed]
     pub async fn erase_purged(&self, last_event: u64) -> Result<(), Failure> {
+        self.frames.delete_purged().await;
+
         let Some(indexer) = self.indexer.as_ref().filter(|indexer| !indexer.engine.is_shared())
         else {
             return Ok(());
@@ -69,6 +74,7 @@ impl SearchService {
         meta: &Meta,
         library: &Library,
         reader: &Arc<NodeReader>,
+        key: Option<&StorageKey>,
     ) -> Result<Self, Failure> {
         let origin = Origin {
             format: INDEX_FORMAT,
@@ -89,6 +95,7 @@ impl SearchService {
             meta: meta.clone(),
             library: library.clone(),
             indexer,
+            frames: FrameIndex::new(config, meta, library, reader, key),
             slots: Semaphore::new(SEARCHES_AT_ONCE),
             engine_failed_at: Mutex::default(),
             durations: Histogram::new(&DURATION_BOUNDS_S).into(),
@@ -96,12 +103,20 @@ impl SearchService {
         })
     }
 
-    /// Keeps the index current, for ever.
+    /// Keeps the index, the fingerprints and the vectors current, for ever.
     #[boxed]
     pub async fn run(self: Arc<Self>) {
-        if let Some(indexer) = &self.indexer {
-            indexer.run().await;
-        }
+        let indexing = async {
+            if let Some(indexer) = &self.indexer {
+                indexer.run().await;
+            }
+        };
+        tokio::join!(indexing, self.frames.run());
+    }
+
+    /// Whether [`Self::find`] can search what is seen.
+    pub fn has_vision(&self) -> bool {
+        self.frames.has_vision()
     }
 
     /// The request is an event, so it also reaches the nodes that are down now.

@@ -81,7 +81,7 @@ pub(super) fn start_services(
         library: library.clone(),
         reader: reader.clone(),
     };
-    let thumbnails = thumbnails(config, &meta, &worker_tools, key);
+    let thumbnails = thumbnails(config, &meta, &worker_tools, key.clone());
     let encoder_host =
         Arc::new(NodeEncoderHost::new(config, meta.clone(), worker_tools.ffmpeg.clone()));
     let encoding = EncodeTasks::start(worker_tools, encoder_host.clone(), config);
@@ -113,7 +113,7 @@ pub(super) fn start_services(
         clipper: Clipper::new(library.clone(), reader.clone(), uploader.clone()),
         events: EventService { meta: meta.clone() },
         live: LiveService::new(config, meta.clone(), host, presence),
-        search: Arc::new(SearchService::new(config, &meta, &library, &reader)?),
+        search: Arc::new(SearchService::new(config, &meta, &library, &reader, key.as_ref())?),
         thumbnails: Arc::new(thumbnails),
         uploader,
         library,

@@ -2015,7 +2015,7 @@ pub struct Moment {
     pub start_ms: u64,
     #[prost(string, tag = "2")]
     pub excerpt: ::prost::alloc::string::String,
-    /// The subtitle track; empty for a chapter.
+    /// The subtitle track; empty for a chapter, and `picture` for what is seen.
     #[prost(string, tag = "3")]
     pub track: ::prost::alloc::string::String,
 }
@@ -24401,6 +24401,9 @@ pub struct FindRequest {
     /// Leaves out the episodes of the series that are listed.
     #[prost(bool, tag = "10")]
     pub without_their_episodes: bool,
+    /// Finds the moments whose picture fits the text, instead of its words.
+    #[prost(bool, tag = "11")]
+    pub seen: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetIndexRequest {}
@@ -24438,6 +24441,170 @@ pub struct RebuildIndexResponse {
     /// An index is new once its position has reached this.
     #[prost(uint64, tag = "1")]
     pub position: u64,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListDuplicatesRequest {
+    /// As in BrowseRequest, and counted in groups.
+    #[prost(uint64, tag = "1")]
+    pub offset: u64,
+    #[prost(uint32, tag = "2")]
+    pub limit: u32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Duplicates {
+    #[prost(message, repeated, tag = "1")]
+    pub groups: ::prost::alloc::vec::Vec<DuplicateGroup>,
+    /// Of all groups.
+    #[prost(uint64, tag = "2")]
+    pub total: u64,
+    #[prost(uint64, tag = "3")]
+    pub freed_bytes: u64,
+    /// Whether `duplicates.auto` is on.
+    #[prost(bool, tag = "4")]
+    pub is_fingerprinting: bool,
+    /// How many of the caller's videos have no fingerprint yet, and how many get none: they are in a tier or cannot be read.
+    #[prost(uint64, tag = "5")]
+    pub pending: u64,
+    #[prost(uint64, tag = "6")]
+    pub skipped: u64,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DuplicateGroup {
+    /// The best one first, and at most 100.
+    #[prost(message, repeated, tag = "1")]
+    pub videos: ::prost::alloc::vec::Vec<Duplicate>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Duplicate {
+    #[prost(message, optional, tag = "1")]
+    pub video: ::core::option::Option<Video>,
+    #[prost(enumeration = "duplicate::Relation", tag = "2")]
+    pub relation: i32,
+    /// Where a cut begins in the best video.
+    #[prost(uint64, tag = "3")]
+    pub start_ms: u64,
+    /// What purging it frees on the nodes. Bytes that copies share count for the first of them.
+    #[prost(uint64, tag = "4")]
+    pub freed_bytes: u64,
+    /// Up to 20 kept files and tracks that no other video of the group has, or for a copy that the best one does not have.
+    #[prost(string, repeated, tag = "5")]
+    pub only_here: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Nested message and enum types in `Duplicate`.
+pub mod duplicate {
+    /// How it relates to the best video of its group.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Relation {
+        Best = 0,
+        /// It shares its bytes with the best one.
+        Identical = 1,
+        Remuxed = 2,
+        Encoded = 3,
+        Scaled = 4,
+        Cut = 5,
+    }
+    impl Relation {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Best => "RELATION_BEST",
+                Self::Identical => "RELATION_IDENTICAL",
+                Self::Remuxed => "RELATION_REMUXED",
+                Self::Encoded => "RELATION_ENCODED",
+                Self::Scaled => "RELATION_SCALED",
+                Self::Cut => "RELATION_CUT",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "RELATION_BEST" => Some(Self::Best),
+                "RELATION_IDENTICAL" => Some(Self::Identical),
+                "RELATION_REMUXED" => Some(Self::Remuxed),
+                "RELATION_ENCODED" => Some(Self::Encoded),
+                "RELATION_SCALED" => Some(Self::Scaled),
+                "RELATION_CUT" => Some(Self::Cut),
+                _ => None,
+            }
+        }
+    }
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StartFingerprintingRequest {
+    #[prost(bool, tag = "1")]
+    pub dry_run: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StartFingerprintingResponse {}
+/// The assets that a result says nothing about.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Unsampled {
+    #[prost(uint64, repeated, tag = "1")]
+    pub pending: ::prost::alloc::vec::Vec<u64>,
+    /// They are in a tier, or cannot be read.
+    #[prost(uint64, repeated, tag = "2")]
+    pub skipped: ::prost::alloc::vec::Vec<u64>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetCopyPairsRequest {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CopyPairs {
+    #[prost(message, repeated, tag = "1")]
+    pub pairs: ::prost::alloc::vec::Vec<CopyPair>,
+    #[prost(message, optional, tag = "2")]
+    pub unsampled: ::core::option::Option<Unsampled>,
+}
+/// Two assets of which one lies within the other.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CopyPair {
+    #[prost(uint64, tag = "1")]
+    pub first: u64,
+    #[prost(uint64, tag = "2")]
+    pub second: u64,
+    #[prost(uint64, tag = "3")]
+    pub first_ms: u64,
+    #[prost(uint64, tag = "4")]
+    pub second_ms: u64,
+    /// How much later the shorter one begins.
+    #[prost(uint64, tag = "5")]
+    pub start_ms: u64,
+    #[prost(bool, tag = "6")]
+    pub has_same_frames: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetSeenAssetsRequest {
+    #[prost(string, tag = "1")]
+    pub text: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SeenAssets {
+    /// The best first.
+    #[prost(message, repeated, tag = "1")]
+    pub assets: ::prost::alloc::vec::Vec<SeenAsset>,
+    #[prost(message, optional, tag = "2")]
+    pub unsampled: ::core::option::Option<Unsampled>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SeenAsset {
+    #[prost(uint64, tag = "1")]
+    pub asset: u64,
+    /// The best first.
+    #[prost(uint64, repeated, tag = "2")]
+    pub starts_ms: ::prost::alloc::vec::Vec<u64>,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -24627,6 +24794,95 @@ pub mod search_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Search", "RebuildIndex"));
             self.inner.unary(req, path, codec).await
         }
+        /// The groups of videos that the caller sees and that show one recording. Those that free most come first.
+        pub async fn list_duplicates(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListDuplicatesRequest>,
+        ) -> std::result::Result<tonic::Response<super::Duplicates>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Search/ListDuplicates",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Search", "ListDuplicates"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Turns `duplicates.auto` on, unless an operator has turned it off.
+        pub async fn start_fingerprinting(
+            &mut self,
+            request: impl tonic::IntoRequest<super::StartFingerprintingRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::StartFingerprintingResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Search/StartFingerprinting",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Search", "StartFingerprinting"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Between nodes: these ask the worker that keeps the fingerprints and the vectors.
+        pub async fn get_copy_pairs(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetCopyPairsRequest>,
+        ) -> std::result::Result<tonic::Response<super::CopyPairs>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Search/GetCopyPairs",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Search", "GetCopyPairs"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn get_seen_assets(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetSeenAssetsRequest>,
+        ) -> std::result::Result<tonic::Response<super::SeenAssets>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Search/GetSeenAssets",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Search", "GetSeenAssets"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -24661,6 +24917,28 @@ pub mod search_server {
             tonic::Response<super::RebuildIndexResponse>,
             tonic::Status,
         >;
+        /// The groups of videos that the caller sees and that show one recording. Those that free most come first.
+        async fn list_duplicates(
+            &self,
+            request: tonic::Request<super::ListDuplicatesRequest>,
+        ) -> std::result::Result<tonic::Response<super::Duplicates>, tonic::Status>;
+        /// Turns `duplicates.auto` on, unless an operator has turned it off.
+        async fn start_fingerprinting(
+            &self,
+            request: tonic::Request<super::StartFingerprintingRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::StartFingerprintingResponse>,
+            tonic::Status,
+        >;
+        /// Between nodes: these ask the worker that keeps the fingerprints and the vectors.
+        async fn get_copy_pairs(
+            &self,
+            request: tonic::Request<super::GetCopyPairsRequest>,
+        ) -> std::result::Result<tonic::Response<super::CopyPairs>, tonic::Status>;
+        async fn get_seen_assets(
+            &self,
+            request: tonic::Request<super::GetSeenAssetsRequest>,
+        ) -> std::result::Result<tonic::Response<super::SeenAssets>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct SearchServer<T> {
@@ -24854,6 +25132,186 @@ pub mod search_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RebuildIndexSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Search/ListDuplicates" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListDuplicatesSvc<T: Search>(pub Arc<T>);
+                    impl<
+                        T: Search,
+                    > tonic::server::UnaryService<super::ListDuplicatesRequest>
+                    for ListDuplicatesSvc<T> {
+                        type Response = super::Duplicates;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListDuplicatesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Search>::list_duplicates(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListDuplicatesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Search/StartFingerprinting" => {
+                    #[allow(non_camel_case_types)]
+                    struct StartFingerprintingSvc<T: Search>(pub Arc<T>);
+                    impl<
+                        T: Search,
+                    > tonic::server::UnaryService<super::StartFingerprintingRequest>
+                    for StartFingerprintingSvc<T> {
+                        type Response = super::StartFingerprintingResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::StartFingerprintingRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Search>::start_fingerprinting(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = StartFingerprintingSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Search/GetCopyPairs" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetCopyPairsSvc<T: Search>(pub Arc<T>);
+                    impl<
+                        T: Search,
+                    > tonic::server::UnaryService<super::GetCopyPairsRequest>
+                    for GetCopyPairsSvc<T> {
+                        type Response = super::CopyPairs;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetCopyPairsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Search>::get_copy_pairs(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetCopyPairsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Search/GetSeenAssets" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetSeenAssetsSvc<T: Search>(pub Arc<T>);
+                    impl<
+                        T: Search,
+                    > tonic::server::UnaryService<super::GetSeenAssetsRequest>
+                    for GetSeenAssetsSvc<T> {
+                        type Response = super::SeenAssets;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetSeenAssetsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Search>::get_seen_assets(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetSeenAssetsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

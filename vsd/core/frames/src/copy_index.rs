@@ -18,8 +18,9 @@ const QUARTER_BITS: u32 = 16;
 const DISTANCE_MAX: u32 = 12;
 /// A bucket stops growing at this length, so that an intro which thousands of videos share does not slow every lookup.
 const BUCKET_KEYS_MAX: usize = 2_048;
-/// The most videos that a new one is compared with, and the most offsets for each.
-const CANDIDATES_MAX: usize = 64;
+/// The most videos that a new one is compared with.
+pub const CANDIDATES_MAX: usize = 64;
+/// For each of those.
 const OFFSETS_MAX: usize = 4;
 
 /// The keys of all stored videos.

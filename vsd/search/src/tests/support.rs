@@ -53,7 +53,7 @@ impl TempSearch {
     /// Starts the service with the library's configuration, and with any index that it has.
     pub(super) fn of(library: TempLibrary) -> Self {
         let node = &library.node;
-        let search = SearchService::new(&node.config, &node.meta, &library, &library.reader);
+        let search = SearchService::new(&node.config, &node.meta, &library, &library.reader, None);
         Self { search: Arc::new(search.expect("the settings are valid")), library }
     }
 

@@ -4,7 +4,7 @@
 
 use std::collections::HashMap;
 
-use vs_core::id::VideoId;
+use vs_core::id::{AssetId, VideoId};
 use vs_library::{
     dates::date::{LocalDate, Zone},
     watching::is_begun,
@@ -72,6 +72,16 @@ impl<'a> Listings<'a> {
     #[must_use]
     pub fn video(&self, id: VideoId) -> Option<&'a VideoSummary> {
         self.catalog.video(id).filter(|video| self.shows(video))
+    }
+
+    /// Lists the videos that the caller sees for each asset, oldest first.
+    #[must_use]
+    pub fn videos_by_asset(&self) -> HashMap<AssetId, Vec<VideoId>> {
+        let mut by_asset = HashMap::<_, Vec<_>>::new();
+        for video in self.videos().rev() {
+            by_asset.entry(video.asset).or_default().push(video.id);
+        }
+        by_asset
     }
 
     pub(super) fn is_ready(&self, video: &VideoSummary) -> bool {

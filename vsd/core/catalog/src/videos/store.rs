@@ -109,13 +109,17 @@ pub struct AssetSummary {
     pub(super) tiering: Option<Box<Tiering>>,
     pub(super) has_picture: bool,
     /// In a frame of its first video track.
-    pub(super) pixels: u32,
+    pub pixels: u32,
     /// The known languages of the asset's audio tracks.
     pub(super) languages: Box<[String]>,
     pub duration_ms: u64,
     pub(super) dates: AssetDates,
     content: Option<ContentKey>,
     pub(super) footage_words: FootageWords,
+    pub picture_version: Option<u64>,
+    pub has_audio: bool,
+    pub has_original: bool,
+    pub names_camera: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -500,6 +504,10 @@ impl Catalog {
                     dates: AssetDates::of(asset),
                     content: asset.sha256.map(ContentKey::of),
                     footage_words: FootageWords::of(asset.footage()),
+                    picture_version: asset.picture_version(),
+                    has_audio: asset.tracks.iter().any(|track| track.kind == TrackKind::Audio),
+                    has_original: asset.original().is_some(),
+                    names_camera: asset.footage().camera.is_some(),
                 })
             }
             None => None,

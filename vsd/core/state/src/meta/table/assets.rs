@@ -558,6 +558,12 @@ impl AssetRecord {
         self.tracks.iter().find(|track| track.kind == TrackKind::Video)
     }
 
+    /// Returns the first bytes of the SHA-256 of its video track. What is derived from its frames holds while they stay.
+    #[must_use]
+    pub fn picture_version(&self) -> Option<u64> {
+        Some(u64::from_le_bytes(*self.video_track()?.sha256.0.first_chunk()?))
+    }
+
     /// Returns what its file and its picture say of how they were made.
     #[must_use]
     pub fn footage(&self) -> Footage<'_> {

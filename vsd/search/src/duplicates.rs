@@ -1,0 +1,259 @@
+//! Lists the groups of copies among the videos that a caller sees.
+
+use std::{
+    cmp::Reverse,
+    collections::{BTreeSet, HashMap},
+};
+
+use prost::Message;
+use tokio::task::block_in_place;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    id::{AssetId, VideoId},
+    manifest::{Track, TrackKind},
+    media::rendition::Rendition,
+};
+use vs_wire::v1::{self, duplicate};
+use vsd_base::{boxed, call::Call, rpc::check_limit};
+use vsd_core_catalog::videos::{
+    AssetSummary, Catalog,
+    listings::{History, Listings},
+};
+use vsd_core_frames::groups::{Group, Pair, Quality, Relation, group};
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::{Command, View, table::SettingName},
+};
+use vsd_library::videos::{find::asset_for, list::PAGE_BYTES_MAX, packs::files_of};
+
+use crate::service::SearchService;
+
+const GROUP_VIDEOS_MAX: usize = 100;
+const ONLY_HERE_MAX: usize = 20;
+
+/// The videos that the caller sees, by their assets.
+pub(crate) type VideosByAsset = HashMap<AssetId, Vec<VideoId>>;
+
+/// A video of a group, before it is described.
+#[derive(Clone, Copy, Debug)]
+struct Member {
+    video: VideoId,
+    relation: duplicate::Relation,
+    start_ms: u64,
+    freed_bytes: u64,
+}
+
+/// Something that a video has beside its picture.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Extra {
+    File(Hash),
+    /// An audio or subtitle track, as it is named to the user.
+    Track(String),
+}
+
+impl SearchService {
+    #[boxed]
+    pub async fn duplicates(
+        &self,
+        caller: &Caller,
+        request: v1::ListDuplicatesRequest,
+    ) -> Result<v1::Duplicates, Failure> {
+        let limit = check_limit(request.limit)?;
+        let state = self.meta.read().await?;
+        let is_fingerprinting = state.view().setting(SettingName::DuplicatesAuto)? == 1;
+        drop(state);
+
+        let _slot = self.slots.acquire().await;
+        let found = self.frames.copy_pairs().await?;
+        let pairs = Vec::from_iter(found.pairs.iter().map(pair_from_wire));
+        let unsampled = found.unsampled.unwrap_or_default();
+
+        let read = |listings: Listings<'_>| {
+            let videos = listings.videos_by_asset();
+            let counts =
+                [&unsampled.pending, &unsampled.skipped].map(|it| count_videos(it, &videos));
+            Ok((groups_of(&pairs, listings.catalog, &videos), counts))
+        };
+        let (state, (groups, [pending, skipped])) =
+            self.library.with_listings(caller, &History::new(), read).await?;
+
+        let mut answer = v1::Duplicates {
+            groups: Vec::new(),
+            total: groups.len() as u64,
+            freed_bytes: groups.iter().map(|members| freed_by(members)).sum(),
+            is_fingerprinting,
+            pending,
+            skipped,
+        };
+        let mut bytes = 0;
+        for members in
+            groups.iter().skip(request.offset.try_into().unwrap_or(usize::MAX)).take(limit)
+        {
+            let group = block_in_place(|| self.describe_group(&state.view(), caller, members))?;
+            bytes += group.encoded_len();
+            answer.groups.push(group);
+            if bytes > PAGE_BYTES_MAX {
+                break;
+            }
+        }
+        Ok(answer)
+    }
+
+    /// Has the library fingerprinted. Whoever uploads may ask for that, although it changes a setting.
+    #[boxed]
+    pub async fn start_fingerprinting(&self, call: &Call, dry_run: bool) -> Result<(), Failure> {
+        let name = SettingName::DuplicatesAuto;
+        let chosen = self.meta.read().await?.view().explicit_setting(name)?;
+        match chosen {
+            Some(0) => Err(Failure::new(ErrorCode::Conflict, "fingerprinting is turned off")
+                .hint("to turn it on: `vsctl settings set duplicates.auto on`")),
+            Some(_) => Ok(()),
+            None => {
+                if !dry_run {
+                    call.audit(name.as_str());
+                }
+                self.meta
+                    .change(call, Command::SettingSet { name, value: 1 }, dry_run)
+                    .await
+                    .map(drop)
+            }
+        }
+    }
+
+    /// A group whose best video has gone meanwhile is empty, so that no copy takes its place unseen.
+    fn describe_group(
+        &self,
+        view: &View<'_>,
+        caller: &Caller,
+        members: &[Member],
+    ) -> Result<v1::DuplicateGroup, Failure> {
+        let mut described = Vec::new();
+        let mut extras = Vec::new();
+        for member in members.iter().take(GROUP_VIDEOS_MAX) {
+            let Some(video) = self.library.describe_shown(caller, &[member.video])?.pop() else {
+                if described.is_empty() {
+                    break;
+                }
+                continue;
+            };
+            extras.push(extras_of(view, caller, member.video)?);
+            described.push(v1::Duplicate {
+                video: Some(video),
+                relation: member.relation.into(),
+                start_ms: member.start_ms,
+                freed_bytes: member.freed_bytes,
+                only_here: Vec::new(),
+            });
+        }
+
+        // Copies get deleted, so what two of them share is lost all the same unless the best one has it.
+        let has =
+            |video: &[(Extra, String)], extra: &Extra| video.iter().any(|(it, _)| it == extra);
+        for (at, duplicate) in described.iter_mut().enumerate() {
+            let others = if at == 0 { &extras[1..] } else { &extras[..1] };
+            let own =
+                extras[at].iter().filter(|(it, _)| !others.iter().any(|other| has(other, it)));
+            duplicate.only_here = own.map(|(_, name)| name.clone()).take(ONLY_HERE_MAX).collect();
+        }
+        Ok(v1::DuplicateGroup { videos: described })
+    }
+}
+
+/// Counts the caller's videos of these assets.
+pub(crate) fn count_videos(assets: &[u64], videos: &VideosByAsset) -> u64 {
+    assets.iter().filter_map(|asset| videos.get(&AssetId(*asset))).map(|it| it.len() as u64).sum()
+}
+
+fn pair_from_wire(pair: &v1::CopyPair) -> Pair {
+    Pair {
+        assets: [pair.first, pair.second].map(AssetId),
+        lengths_ms: [pair.first_ms, pair.second_ms],
+        start_ms: pair.start_ms,
+        has_same_frames: pair.has_same_frames,
+    }
+}
+
+/// The groups that free most come first.
+fn groups_of(pairs: &[Pair], catalog: &Catalog, videos: &VideosByAsset) -> Vec<Vec<Member>> {
+    let quality_of =
+        |asset| if videos.contains_key(&asset) { catalog.asset(asset).map(quality) } else { None };
+    let groups = group(pairs, quality_of);
+
+    let mut groups = Vec::from_iter(groups.iter().map(|it| members_of(it, catalog, videos)));
+    groups.sort_by_cached_key(|members| Reverse(freed_by(members)));
+    groups
+}
+
+fn quality(asset: &AssetSummary) -> Quality {
+    Quality {
+        is_intact: !asset.is_damaged,
+        has_audio: asset.has_audio,
+        pixels: asset.pixels,
+        names_camera: asset.names_camera,
+        has_original: asset.has_original,
+        file_bytes: asset.uploaded_bytes,
+    }
+}
+
+fn members_of(group: &Group, catalog: &Catalog, videos: &VideosByAsset) -> Vec<Member> {
+    let mut members = Vec::new();
+    for (at, &video) in videos[&group.best].iter().enumerate() {
+        let relation =
+            if at == 0 { duplicate::Relation::Best } else { duplicate::Relation::Identical };
+        members.push(Member { video, relation, start_ms: 0, freed_bytes: 0 });
+    }
+
+    for (asset, relation) in &group.copies {
+        let (relation, start_ms) = match *relation {
+            Relation::Remuxed => (duplicate::Relation::Remuxed, 0),
+            Relation::Encoded => (duplicate::Relation::Encoded, 0),
+            Relation::Scaled => (duplicate::Relation::Scaled, 0),
+            Relation::Cut { start_ms } => (duplicate::Relation::Cut, start_ms),
+        };
+
+        // A video that the caller does not see may need the same bytes.
+        let is_freed = catalog.usage(*asset).listed as usize == videos[asset].len();
+        let bytes = catalog.asset(*asset).map_or(0, |asset| asset.physical_bytes);
+        for (at, &video) in videos[asset].iter().enumerate() {
+            let freed_bytes = if is_freed && at == 0 { bytes } else { 0 };
+            members.push(Member { video, relation, start_ms, freed_bytes });
+        }
+    }
+    members
+}
+
+fn freed_by(members: &[Member]) -> u64 {
+    members.iter().map(|member| member.freed_bytes).sum()
+}
+
+/// Lists the kept files and the tracks of a video, each with its name.
+fn extras_of(
+    view: &View<'_>,
+    caller: &Caller,
+    id: VideoId,
+) -> Result<Vec<(Extra, String)>, Failure> {
+    let Some(video) = view.video(id)? else { return Ok(Vec::new()) };
+    let asset = asset_for(view, caller, &video)?;
+
+    let mut extras = Vec::new();
+    for file in files_of(view, caller, &video)? {
+        let companion = file.extent.filter(|extent| Some(extent.sha256) != asset.sha256);
+        extras.extend(companion.map(|it| (Extra::File(it.sha256), file.path.name().to_owned())));
+    }
+
+    let tracks = BTreeSet::from_iter(asset.tracks.iter().filter_map(track_name));
+    extras.extend(tracks.into_iter().map(|name| (Extra::Track(name.clone()), name)));
+    Ok(extras)
+}
+
+/// `English subtitles`, or `audio`. `None` for a track that is neither, or that can be made again.
+fn track_name(track: &Track) -> Option<String> {
+    let kind = match track.kind {
+        _ if track.is_screen_text() || Rendition::from_name(&track.name).is_some() => return None,
+        TrackKind::Audio => "audio",
+        TrackKind::Subtitle => "subtitles",
+        _ => return None,
+    };
+    Some(track.language_tag().map_or(kind.to_owned(), |tag| format!("{} {kind}", tag.name())))
+}
