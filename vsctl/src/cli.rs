@@ -18,6 +18,7 @@ use crate::{
         about,
         access::{audit, group, login, phone, share, token, user, whoami},
         backup, chunk, chunk_map, clip, cluster, config, context, disk, doctor, download, du,
+        duplicates,
         events::{notify, sink, stream},
         folder, import, job, launch, layout,
         live::{self, channel::ChannelCommand, stream::LiveCommand},
@@ -77,11 +78,12 @@ pub(crate) enum Commands {
     #[command(after_help = ls::FIND_AFTER_HELP)]
     #[command(mut_arg("words", |words| words.required(true)))]
     Find(ls::LsArgs),
-    /// Search titles, chapters and subtitles, best match first
+    /// Search titles, subtitles or pictures, best match first
     #[command(after_help = search::ranked::AFTER_HELP)]
     #[command(mut_arg("words", |words| words.required(true).help("Use double quotes for a phrase")))]
     #[command(mut_arg("list", |list| list.hide(true)))]
-    Search(ls::LsArgs),
+    Search(search::ranked::SearchArgs),
+    Duplicates(duplicates::DuplicatesArgs),
     #[command(subcommand)]
     SearchIndex(search::index::IndexCommand),
     #[command(aliases = ["get", "describe"])]
@@ -234,12 +236,13 @@ impl Commands {
             Self::Tier(command) => !matches!(command, tier::TierCommand::Ls),
             Self::Node(command) => command.waits(),
             Self::Track(command) => command.waits(),
+            Self::Duplicates(args) => args.wait,
             Self::Cluster(cluster::ClusterCommand::Watch(_))
             | Self::Job(job::JobCommand::Watch(_)) => true,
             Self::SearchIndex(search::index::IndexCommand::Rebuild { wait }) => *wait,
             Self::Ls(args)
             | Self::Find(args)
-            | Self::Search(args)
+            | Self::Search(search::ranked::SearchArgs { list: args, .. })
             | Self::Video(video::VideoCommand::Ls(args)) => args.watch,
             Self::Video(command) => command.waits(),
             _ => false,
@@ -253,6 +256,7 @@ impl Commands {
             Self::Ls(_)
             | Self::Find(_)
             | Self::Search(_)
+            | Self::Duplicates(_)
             | Self::Top(_)
             | Self::Where(chunk_map::WhereArgs { watch: true, .. })
             | Self::Logs(_)
@@ -303,6 +307,7 @@ impl Commands {
             Self::Import(args) => Box::pin(import::run(args, app)).await,
             Self::Ls(args) | Self::Find(args) => ls::run(args, app).await,
             Self::Search(args) => search::ranked::run(args, app).await,
+            Self::Duplicates(args) => duplicates::run(args, app).await,
             Self::SearchIndex(command) => search::index::run(command, app).await,
             Self::Short(command) => shortcuts::run(command, app).await,
             Self::Df(space::DfArgs {}) => space::run(app).await,

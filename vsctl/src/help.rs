@@ -17,7 +17,7 @@ const GROUPS: [Group; 5] = [
     Group {
         heading: "Library",
         common: "upload verify import live ls search show play download rename tag mv folder playlist rm restore",
-        others: "export trash purge find open edit clip video series track chat session",
+        others: "export trash purge find duplicates open edit clip video series track chat session",
     },
     Group {
         heading: "Accounts",

@@ -1,7 +1,7 @@
-//! What a search adds to the keys of a video.
+//! What a search adds to the keys of a video, and what the list of duplicates does.
 
 use schemars::JsonSchema;
-use vs_wire::v1;
+use vs_wire::v1::{self, duplicate::Relation};
 
 use crate::values::{non_empty, row};
 
@@ -26,7 +26,35 @@ row! {
     pub struct MomentRow(moment: &v1::Moment) {
         start_ms: u64 = moment.start_ms,
         excerpt: String = moment.excerpt.clone(),
-        /// The subtitle track, or `chat` for a message; null for a chapter.
+        /// The subtitle track, `chat` for a message, or `picture` for what is seen; null for a chapter.
         track: Option<String> = non_empty(&moment.track),
+    }
+}
+
+row! {
+    /// How a video relates to the others that show its recording.
+    #[derive(JsonSchema)]
+    pub struct CopyRow(group: u64, copy: &v1::Duplicate) {
+        /// Counts the groups of a list from 1.
+        group: u64 = group,
+        /// `best`, or how it differs from that: `identical`, `remuxed`, `encoded`, `scaled` or `cut`.
+        relation: &'static str = relation_name(copy.relation()),
+        /// Where a cut begins in the best video.
+        start_ms: Option<u64> = (copy.relation() == Relation::Cut).then_some(copy.start_ms),
+        /// What purging it frees on the nodes.
+        freed_bytes: u64 = copy.freed_bytes,
+        /// The kept files and the tracks that the best video does not have. For the best one, those that no copy has.
+        only_here: Vec<String> = copy.only_here.clone(),
+    }
+}
+
+fn relation_name(relation: Relation) -> &'static str {
+    match relation {
+        Relation::Best => "best",
+        Relation::Identical => "identical",
+        Relation::Remuxed => "remuxed",
+        Relation::Encoded => "encoded",
+        Relation::Scaled => "scaled",
+        Relation::Cut => "cut",
     }
 }

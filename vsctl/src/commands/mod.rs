@@ -16,6 +16,7 @@ pub(crate) mod disk;
 pub(crate) mod doctor;
 pub(crate) mod download;
 pub(crate) mod du;
+pub(crate) mod duplicates;
 pub(crate) mod edit;
 pub(crate) mod events;
 mod explain;

@@ -7,6 +7,7 @@ pub(crate) mod chunk_map;
 pub(crate) mod clip;
 pub(crate) mod cluster;
 pub(crate) mod disk;
+pub(crate) mod duplicates;
 pub(crate) mod events;
 pub(crate) mod job;
 pub(crate) mod layout;

@@ -1,5 +1,6 @@
-//! `vsctl search`: the best matches first, with the moments at which the words are said.
+//! `vsctl search`: the best matches first, with the moments at which the words are said or seen.
 
+use clap::Args;
 use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
     error::{Exit, Failure},
@@ -24,23 +25,36 @@ pub(crate) const AFTER_HELP: &str = "\
 Examples:
   vsctl search coast episode 10
   vsctl search '\"happy birthday\"' --folder Family
+  vsctl search --seen child on a red bicycle 2019
 
 Ignores case and accents, and tolerates a typo in a title. With -q, --watch or
 status=trashed, it lists the same videos as `vsctl find`.";
 
+#[derive(Args, Debug)]
+pub(crate) struct SearchArgs {
+    #[command(flatten)]
+    pub(crate) list: LsArgs,
+    /// Find the moments whose picture fits the words
+    #[arg(long, conflicts_with_all = ["watch", "as_account"])]
+    seen: bool,
+}
+
 /// Runs `vsctl search`.
-pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
-    // Scripts pipe bare ids into `rm`, so those must not grow by near matches.
+pub(crate) async fn run(
+    SearchArgs { list: args, seen }: SearchArgs,
+    app: &App,
+) -> anyhow::Result<Exit> {
+    // Scripts pipe bare ids into `rm`, so those must not grow by near matches, which only `--seen` asks for.
     let list = args.to_query(app)?;
     let is_ranked =
         app.style.format != OutputFormat::Name && !args.watch && !list.filter.wants_trash();
-    let ranked_offset = if is_ranked { list.from.offset() } else { None };
+    let ranked_offset = if is_ranked || seen { list.from.offset() } else { None };
     let Some(offset) = ranked_offset else {
         return ls::run(args, app).await;
     };
     FOUND_VIDEOS.check(&app.style)?;
 
-    let found = fetch(&args, offset, list.limit, app).await?;
+    let found = fetch(&args, seen, offset, list.limit, app).await?;
     app.print_staleness(found.age_ms);
     if !found.notice.is_empty() {
         app.ui.message(&format!("! {}", sanitize(&found.notice)));
@@ -56,7 +70,7 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     app.print_next_page(next.as_deref());
 
     if app.style.is_for_people() {
-        print_advice(&found, app);
+        print_advice(&found, seen, app);
     }
     Ok(Exit::Ok)
 }
@@ -64,6 +78,7 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
 /// Up to `count` matches, in as many calls as that takes.
 async fn fetch(
     args: &LsArgs,
+    seen: bool,
     offset: u64,
     count: usize,
     app: &App,
@@ -78,6 +93,7 @@ async fn fetch(
             offset: offset.saturating_add(entries.len() as u64),
             limit: u32::try_from(count - entries.len()).unwrap_or(u32::MAX).min(PAGE_ITEMS_MAX),
             consistency: app.consistency(),
+            seen,
             ..Default::default()
         };
         let page_offset = request.offset;
@@ -91,16 +107,22 @@ async fn fetch(
     }
 }
 
-fn print_advice(found: &v1::BrowseResponse, app: &App) {
+fn print_advice(found: &v1::BrowseResponse, seen: bool, app: &App) {
     let Some(first) = found.videos().next() else {
-        return app.ui.message("no matches; try fewer words, no quotes, or no filter");
+        let advice = if seen {
+            "describe the picture in other English words"
+        } else {
+            "try fewer words, no quotes, or no filter"
+        };
+        return app.ui.message(&format!("no matches; {advice}"));
     };
     // The table may have cut the excerpt short.
     if let Some(moment) = &first.best_moment {
         let short_id = short_id(&first.id);
+        let quote =
+            if seen { String::new() } else { format!("“{}”\n", sanitize(&moment.excerpt)) };
         app.ui.message(&format!(
-            "“{}”\n  play it: vsplay {short_id} --start {}",
-            sanitize(&moment.excerpt),
+            "{quote}  play it: vsplay {short_id} --start {}",
             format_length(moment.start_ms / 1_000 * 1_000)
         ));
     }
