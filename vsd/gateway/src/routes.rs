@@ -80,8 +80,13 @@ fn video_routes() -> Routes {
         Route::new("GET /search", READ, search::find)
             .summary("Search names, descriptions, chapters and subtitles, best match first")
             .query::<videos::ListParams>()
+            .query::<search::SearchParams>()
             .may_be_stale()
             .gives_json::<search::Matches>(),
+        Route::new("GET /duplicates", READ, search::duplicates)
+            .summary("List the groups of videos that show the same recording")
+            .query::<search::DuplicatesParams>()
+            .gives_json::<search::Duplicates>(),
         Route::new("GET /videos/{id}", READ, videos::get)
             .summary("Get a video; a browser that asks for HTML gets its watch page")
             .may_be_stale()

@@ -16,8 +16,8 @@ use super::{
     browse::{self, film, library, lists, shared, suggestions},
     live,
     manage::{
-        dates, edit, edit_form, exposures, folder, playlist, playlists, selection, share,
-        stopped_links, trim,
+        dates, duplicates, edit, edit_form, exposures, folder, playlist, playlists, selection,
+        share, stopped_links, trim,
     },
     parts::{assets, urls::ClipList},
     status, upload, watch,
@@ -145,6 +145,13 @@ fn managing() -> Routes {
             .takes::<folder::FolderForm>(FORM)
             .gives(HTML)
             .answers(StatusCode::SEE_OTHER, "Redirects to the folder"),
+        Route::new("GET /copies", UPLOAD, duplicates::page)
+            .summary("Duplicates page")
+            .query::<crate::search::DuplicatesParams>()
+            .gives(HTML),
+        Route::new("POST /copies", UPLOAD, duplicates::start)
+            .summary("Start fingerprinting the library")
+            .answers(StatusCode::SEE_OTHER, "Redirects to the duplicates page"),
         Route::new("POST /selection", READ, selection::act)
             .summary("Mark videos as watched; with the upload scope, also change them")
             .takes::<selection::Selection>(FORM)

@@ -64,6 +64,9 @@ pub(crate) struct LibraryParams {
     page: Option<String>,
     /// How many matches of a search to skip.
     from: Option<u64>,
+    /// Whether to search the pictures instead of the words.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    seen: bool,
 }
 
 impl LibraryParams {
@@ -104,7 +107,7 @@ pub(crate) async fn page(
     } else if params.q.trim().is_empty() {
         first_page(&gateway, &call).await
     } else {
-        search::page(&gateway, &call, &params.q, params.from.unwrap_or(0)).await
+        search::page(&gateway, &call, &params.q, params.seen, params.from.unwrap_or(0)).await
     }
 }
 

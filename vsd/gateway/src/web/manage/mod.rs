@@ -2,6 +2,7 @@
 
 mod audience;
 pub(crate) mod dates;
+pub(super) mod duplicates;
 pub(super) mod edit;
 pub(super) mod edit_form;
 pub(super) mod exposures;

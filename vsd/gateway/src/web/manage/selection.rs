@@ -30,7 +30,7 @@ use crate::{
         forms::{Fields, Question, buttons, hidden_fields},
         frame::Frame,
         related::RelatedQuestion,
-        urls::{changed_folder_page, on_this_site},
+        urls::{DUPLICATES_PAGE, changed_folder_page, on_this_site},
     },
 };
 
@@ -267,6 +267,9 @@ async fn change(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply 
         }
 
         (Action::Tag, Some(tags)) => (adding(tags), back),
+        (Action::Trash, _) if back.starts_with(DUPLICATES_PAGE) => {
+            (Change::trash(selection.with_related == Some(true)), back)
+        }
         // The list may be gone with its last video, and the trash has the way back.
         (Action::Trash, _) => (Change::trash(selection.with_related == Some(true)), TRASH_PAGE),
         (Action::Restore, _) => (Change::restore(selection.with_related != Some(false)), back),

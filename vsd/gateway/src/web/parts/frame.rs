@@ -31,10 +31,11 @@ const MAIN_PAGES: [Destination; 6] = [
     ("Timeline", "/browse/timeline", Scope::Read),
     ("Upload", "/upload", Scope::Upload),
 ];
-const MENU_PAGES: [Destination; 5] = [
+const MENU_PAGES: [Destination; 6] = [
     ("All videos", "/?tab=recent", Scope::Read),
     ("Playlists", "/playlist", Scope::Read),
     ("Live", "/live", Scope::Read),
+    ("Duplicates", "/copies", Scope::Upload),
     ("Trash", "/?tab=trash", Scope::Upload),
     ("Status", "/status", Scope::Operate),
 ];

@@ -23,6 +23,8 @@ pub(crate) struct ClipList {
     pub(crate) playlist: Option<PlaylistId>,
 }
 
+pub(crate) const DUPLICATES_PAGE: &str = "/copies";
+
 pub(crate) fn with_query(path: &str, pairs: &[(&str, &str)]) -> String {
     format!("{path}?{}", serde_urlencoded::to_string(pairs).unwrap_or_default())
 }

@@ -1,0 +1,122 @@
+//! The videos that show the same recording, side by side.
+
+use axum::{
+    extract::State,
+    response::{IntoResponse, Redirect},
+};
+use maud::{Markup, html};
+use vs_core::{
+    text::counted,
+    unit::{format_length, human_bytes},
+};
+use vs_wire::v1::{self, duplicate::Relation};
+use vsd_base::{
+    call::Call,
+    http::{problem::Reply, request::Params},
+};
+
+use crate::{
+    search::DuplicatesParams,
+    state::Shared,
+    web::parts::{
+        cards::more_button,
+        frame::Frame,
+        titles::{dotted, when_made},
+        urls::{self, DUPLICATES_PAGE, with_query},
+    },
+};
+
+const PAGE_GROUPS: u32 = 20;
+
+pub(crate) async fn page(
+    State(gateway): Shared,
+    call: Call,
+    Params(DuplicatesParams { from }): Params<DuplicatesParams>,
+) -> Reply {
+    let request = v1::ListDuplicatesRequest { offset: from, limit: PAGE_GROUPS };
+    let found = gateway.search().duplicates(&call.caller, request).await?;
+
+    let url = |from: u64| with_query(DUPLICATES_PAGE, &[("from", &from.to_string())]);
+    let end = from.saturating_add(found.groups.len() as u64);
+    let content = html! {
+        .heading { h1 { "Duplicates" } }
+        (progress(&found))
+        @if found.total > 0 {
+            p.muted {
+                (counted(found.total, "recording")) " with copies. Deleting all but the best of each frees "
+                (human_bytes(found.freed_bytes)) ". Only the pictures were compared."
+            }
+        } @else if found.pending == 0 {
+            .empty { p { "No duplicates." } }
+        }
+        @for group in &found.groups {
+            ul.cards.grid.copies { @for copy in &group.videos { (card(&call, copy, &url(from))) } }
+        }
+        (more_button((end < found.total).then(|| url(end))))
+    };
+    Ok(Frame::titled("Duplicates").around(&call, content))
+}
+
+pub(crate) async fn start(State(gateway): Shared, call: Call) -> Reply {
+    gateway.search().start_fingerprinting(&call, false).await?;
+    Ok(Redirect::to(DUPLICATES_PAGE).into_response())
+}
+
+/// Says which videos the groups do not cover.
+fn progress(found: &v1::Duplicates) -> Markup {
+    let pending = counted(found.pending, "video");
+    html! {
+        @if found.pending > 0 && found.is_fingerprinting {
+            p.note role="status" {
+                "Still comparing " (pending) " in the background. " a href=(DUPLICATES_PAGE) { "Refresh" }
+            }
+        } @else if found.pending > 0 {
+            form.empty method="post" action=(DUPLICATES_PAGE) {
+                p { "Finding copies takes a look at " (pending) " in the background, and then at each new one." }
+                button.primary { "Find duplicates" }
+            }
+        }
+        @if found.skipped > 0 {
+            p.muted { "Left out " (counted(found.skipped, "video")) " in a tier or unreadable." }
+        }
+    }
+}
+
+fn card(call: &Call, copy: &v1::Duplicate, back: &str) -> Markup {
+    let Some(video) = &copy.video else { return html! {} };
+    let is_best = copy.relation() == Relation::Best;
+    let may_change = video.settings.is_some();
+    let picture = format!("{}×{}", video.width, video.height);
+    let size = human_bytes(video.logical_bytes);
+
+    html! {
+        li.wide {
+            a href=(urls::watch_page(call, &video.id)) {
+                span.poster { img src=(urls::thumbnail(call, &video.id)) alt="" loading="lazy"; }
+                strong dir="auto" { (video.title) }
+            }
+            p.best[is_best] { (relation_in_words(copy)) }
+            p.muted { (dotted([&*picture, &format_length(video.duration_ms), &size, &video.camera])) }
+            p.muted dir="auto" { (dotted([&*when_made(video), video.folder().as_str(), &video.owner])) }
+            @if !copy.only_here.is_empty() { p dir="auto" { "Only here: " (copy.only_here.join(", ")) } }
+            @if may_change && !is_best {
+                form method="post" action="/selection" {
+                    input type="hidden" name="video" value=(video.id);
+                    input type="hidden" name="back" value=(back);
+                    button name="action" value="trash" { "Trash" span.unseen { " " (video.title) } }
+                }
+            }
+        }
+    }
+}
+
+fn relation_in_words(copy: &v1::Duplicate) -> String {
+    match copy.relation() {
+        Relation::Best => "Best copy".to_owned(),
+        Relation::Identical => "The same file".to_owned(),
+        Relation::Remuxed => "The same frames in another file".to_owned(),
+        Relation::Encoded => "Encoded again".to_owned(),
+        Relation::Scaled => "Scaled".to_owned(),
+        Relation::Cut => format!("A part, from {}", format_length(copy.start_ms)),
+    }
+}
