@@ -16,14 +16,6 @@ use vsd_base::{
 
 use crate::{json::Video, state::Shared, videos::ListParams};
 
-/// What the query string of a search has beside that of a list.
-#[derive(Debug, Default, Deserialize, JsonSchema)]
-#[serde(default)]
-pub(crate) struct SearchParams {
-    /// Finds the moments whose picture fits `q`, instead of its words.
-    seen: bool,
-}
-
 /// One page of a search.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct Matches {
@@ -63,12 +55,11 @@ pub(crate) async fn find(
     State(gateway): Shared,
     call: Call,
     Params(params): Params<ListParams>,
-    Params(SearchParams { seen }): Params<SearchParams>,
 ) -> Reply {
     // Without words, and in the trash, it is the plain list of `/videos`.
     let list = params.to_query()?;
     let is_ranked = !params.q.trim().is_empty() && !list.filter.wants_trash();
-    let ranked_offset = if is_ranked || seen { list.from.offset() } else { None };
+    let ranked_offset = if is_ranked || params.seen { list.from.offset() } else { None };
     let Some(offset) = ranked_offset else {
         let page = gateway.library().list(&call.caller, &list, call.consistency).await?;
         return Ok(json(&Matches::new(page.items.iter(), page.next.clone(), "")));
@@ -87,7 +78,7 @@ pub(crate) async fn find(
         offset,
         limit: params.limit,
         consistency: call.consistency.into(),
-        seen,
+        seen: params.seen,
         ..Default::default()
     };
     let found = gateway.search().find(&call.caller, request).await?;

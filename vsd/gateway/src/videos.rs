@@ -30,7 +30,7 @@ use vs_wire::track_info;
 use vsd_base::{
     call::Call,
     http::{
-        problem::Reply,
+        problem::{Reply, invalid},
         request::{InPath, JsonBody, Params},
         response::json,
     },
@@ -62,6 +62,8 @@ pub(crate) struct ListParams {
     pub(crate) limit: u32,
     /// `next` of the page before.
     pub(crate) page_token: Option<String>,
+    /// Only for a search: finds the moments whose picture fits `q`, instead of its words.
+    pub(crate) seen: bool,
 }
 
 impl ListParams {
@@ -203,6 +205,10 @@ pub(crate) async fn list(
     call: Call,
     Params(params): Params<ListParams>,
 ) -> Reply {
+    if params.seen {
+        return Err(invalid("`seen` is only for /search").into());
+    }
+
     let query = params.to_query()?;
     let page = gateway.library().list(&call.caller, &query, call.consistency).await?;
     Ok(json(&Page::of_videos(&page)))
