@@ -2,6 +2,7 @@
 #
 #   make demo [FILE=film.mp4]   three nodes store a video, and it plays on while their leader is killed
 #   make install [PREFIX=DIR]   the optimised programs, their man pages and completions, into /usr/local
+#   make install-vision [MODEL=FOLDER]   the program and the model for `vsctl search --seen`; downloads 815 MB unless MODEL is a folder
 #   make deb                    the Debian packages v-stack and v-stack-client, into target/debian
 #   make image [BASE=IMAGE]     the container image, with Docker or Podman
 #   make dist [ENGINE=docker]   the packages, an archive and checksums, into target/dist; with ENGINE also the image
@@ -19,6 +20,7 @@
 #   make opensearch             search against OpenSearch, which it installs
 #   make s3                     tiers and backups against MinIO, SeaweedFS and Garage, which it installs
 #   make speech                 a transcript by whisper.cpp, which it installs with a model; needs espeak-ng
+#   make vision                 the search by picture with its real model, which it installs
 #   make import                 imports with yt-dlp, which it installs, from pages and feeds on loopback
 #   make apps                   Jellyfin's mpv shim and its libraries for Python and TypeScript, which it installs
 #   make encoders               streams from OBS, GStreamer and a recent ffmpeg, which it installs
@@ -39,7 +41,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: notifiers
+.PHONY: notifiers install-vision vision
 .PHONY: deb image image-test dist packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders import apps soak test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-engine need-lint need-root need-tests build test-build clean
 
 # Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
@@ -54,6 +56,8 @@ TEST = . .dev/env.sh && .dev/test.sh
 BLACK_BOX = test --workspace --exclude vs-sim --test black-box --
 # With the profile of the tests, the macros and the libraries in C are built once for both.
 CLIPPY = clippy --workspace --all-targets --profile test
+# It is a workspace of its own, so that nothing else builds candle.
+VISION = --manifest-path vsd/vision/Cargo.toml
 IN_ASSETS = cd vsd/gateway/src/assets && PATH="$(CURDIR)/tests/browser/node_modules/.bin:$$PATH"
 IN_LAB_SITE = cd vsctl/lab/src/site && PATH="$(CURDIR)/tests/browser/node_modules/.bin:$$PATH"
 BROWSER_TESTS = node --test --test-concurrency=2 --test-reporter=spec tests/browser/*.test.js
@@ -130,6 +134,9 @@ install: release
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/systemd/user" config/vsctl-watch@.service \
 	  config/vsctl-{import,backup@}.{service,timer}
 
+install-vision:
+	@.dev/install-vision.sh "$(PREFIX)" "$(MODEL)"
+
 ifeq ($(ALL),1)
 test: need-tests
 	@$(TEST) all $(ONLY)
@@ -156,11 +163,13 @@ lint: need-lint
 	@.dev/lint-scripts.sh
 	@cargo fmt --all --check
 	@$(CARGO) $(CLIPPY) -- -D warnings
+	@cargo fmt $(VISION) --check
+	@cargo clippy $(VISION) --locked --target-dir "$${CARGO_TARGET_DIR:-target}/vision" -- -D warnings
 
 fix: need-lint
 	@$(IN_ASSETS) biome check --write
 	@$(IN_LAB_SITE) biome check --write
-	@cargo fmt --all
+	@cargo fmt --all && cargo fmt $(VISION)
 	@$(CARGO) $(CLIPPY) --fix --allow-dirty --allow-staged
 	@export VS_FIX=1 VS_TEST_JOBS=1; $(TEST) all vs-wire:: vsd-gateway::routes:: vs-drift::generated:: formats:: \
 	  the_guide_lists_every_type
@@ -168,7 +177,7 @@ fix: need-lint
 long: test-build
 	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility:: --skip one_history_after \
 	  --skip disks::notifier_servers:: \
-	  --skip events::brokers:: --skip search:: --skip s3:: --skip operations::nginx:: --skip operations::prometheus:: \
+	  --skip events::brokers:: --skip search:: --skip footage::model:: --skip s3:: --skip operations::nginx:: --skip operations::prometheus:: \
 	  --skip live::encoders:: --skip library::import:: --skip apps::clients:: --skip operations::soak::
 	@PATH=$$(.dev/servers.sh install ffmpeg)/bin:$$PATH && export PATH && \
 	  $(CARGO) $(BLACK_BOX) --include-ignored tracks::checks:: tracks::captions::
@@ -207,6 +216,10 @@ speech: test-build
 	@command -v espeak-ng > /dev/null || { echo "espeak-ng is missing: apt-get install --no-remove espeak-ng"; exit 1; }
 	@.dev/servers.sh install whisper.cpp && .dev/servers.sh install whisper-model
 	@$(CARGO) $(BLACK_BOX) --ignored search::speech::
+
+vision: test-build
+	@VS_VISION_PREFIX=$$(realpath -m "$${CARGO_TARGET_DIR:-target}/vision/installed") && export VS_VISION_PREFIX && \
+	  .dev/install-vision.sh "$$VS_VISION_PREFIX" "$(MODEL)" && $(CARGO) $(BLACK_BOX) --ignored --nocapture footage::model::
 
 import: test-build
 	@.dev/servers.sh install yt-dlp

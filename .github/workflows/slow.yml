@@ -14,7 +14,7 @@ jobs:
       fail-fast: false
       matrix:
         target:
-          [long, soak, mixed, mutants, browsers, deployment, notifiers, brokers, opensearch, s3, speech, import, apps, encoders]
+          [long, soak, mixed, mutants, browsers, deployment, notifiers, brokers, opensearch, s3, speech, vision, import, apps, encoders]
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     # The container is that of ci.yml.
