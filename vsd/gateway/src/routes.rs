@@ -80,7 +80,6 @@ fn video_routes() -> Routes {
         Route::new("GET /search", READ, search::find)
             .summary("Search names, descriptions, chapters and subtitles, best match first")
             .query::<videos::ListParams>()
-            .query::<search::SearchParams>()
             .may_be_stale()
             .gives_json::<search::Matches>(),
         Route::new("GET /duplicates", READ, search::duplicates)
@@ -299,6 +298,14 @@ fn playback_routes() -> Routes {
         Route::new("GET /videos/{id}/thumbnail.ppm", READ, thumbnails::terminal_poster)
             .summary("Get a low-resolution poster for terminals")
             .query::<thumbnails::TerminalSize>()
+            .gives(thumbnails::PPM),
+        Route::new("GET /videos/{id}/frame.png", READ, thumbnails::still)
+            .summary("Get the frame that is shown at a time, in its full size")
+            .query::<thumbnails::FrameTime>()
+            .gives(thumbnails::PNG),
+        Route::new("GET /videos/{id}/frame.ppm", READ, thumbnails::terminal_frame)
+            .summary("Get the frame that is shown at a time, for terminals")
+            .query::<thumbnails::FrameTime>()
             .gives(thumbnails::PPM),
         Route::new("GET /videos/{id}/chapters.vtt", Need::Play, streams::chapters)
             .summary("Get a video's chapters as WebVTT; no cues if it has none")

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{
-    error::Failure,
+    error::{ErrorCode, Failure},
     manifest::{Track, TrackKind},
 };
 use vs_library::artwork::PictureRole;
@@ -21,6 +21,7 @@ use vsd_base::{
         response::typed,
     },
 };
+use vsd_core_media::packaging::thumbnails::FrameUse;
 use vsd_library::{
     thumbnails::service::{source_for, source_of, version_of},
     videos::lookup::PlayableVideo,
@@ -30,6 +31,7 @@ use vsd_store::storage::conditional::unmet_condition;
 use crate::state::{Gateway, Shared};
 
 pub(crate) const PPM: &str = "image/x-portable-pixmap";
+pub(crate) const PNG: &str = "image/png";
 const TERMINAL_WIDTHS: [u32; 4] = [32, 48, 64, 96];
 const PICTURES: [PictureRole; 3] = [PictureRole::Poster, PictureRole::Still, PictureRole::Backdrop];
 
@@ -51,6 +53,13 @@ pub(crate) struct ThumbnailParams {
     /// `poster`, `still` or `backdrop`, in place of the thumbnail. A backdrop has up to 1,920 pixels.
     #[schemars(with = "Option<String>", extend("enum" = PICTURES.map(PictureRole::as_str)))]
     picture: Option<PictureRole>,
+}
+
+/// The query string of a single frame.
+#[derive(Debug, Deserialize, JsonSchema)]
+pub(crate) struct FrameTime {
+    /// When the frame is shown.
+    at_ms: u64,
 }
 
 /// The uploaded poster as it is, or else the thumbnail. A guest always gets the thumbnail, which has no metadata.
@@ -121,7 +130,7 @@ pub async fn send_unless_cached(
 /// The media type of the poster that this track is, or that is made of it.
 pub(crate) fn image_type(track: &Track) -> &'static str {
     match track.codec.as_str() {
-        "png" => "image/png",
+        "png" => PNG,
         "webp" => "image/webp",
         _ => "image/jpeg",
     }
@@ -142,4 +151,31 @@ pub(crate) async fn terminal_poster(
     let jpeg = jpeg_of(&gateway, &found, size.picture).await?;
     let width = size.picture.is_none().then_some(width);
     Ok(typed(PPM, gateway.thumbnails().pictures.for_terminal(jpeg, width).await?))
+}
+
+pub(crate) async fn still(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Params(FrameTime { at_ms }): Params<FrameTime>,
+) -> Reply {
+    let found = gateway.library().freshest().await.find_playable(&call.caller, &name)?;
+    let media = gateway.open_found(&found).await?;
+    Ok(typed(PNG, gateway.thumbnails().pictures.frame(&media, at_ms, FrameUse::Still).await?))
+}
+
+/// A terminal asks for these while its cursor passes by, which must not read from a tier.
+pub(crate) async fn terminal_frame(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Params(FrameTime { at_ms }): Params<FrameTime>,
+) -> Reply {
+    let found = gateway.library().freshest().await.find_playable(&call.caller, &name)?;
+    if found.asset.tier().is_some() {
+        return Err(Failure::new(ErrorCode::NotFound, "a video in a tier has no filmstrip").into());
+    }
+
+    let media = gateway.open_found(&found).await?;
+    Ok(typed(PPM, gateway.thumbnails().pictures.frame(&media, at_ms, FrameUse::Terminal).await?))
 }

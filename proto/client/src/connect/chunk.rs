@@ -40,6 +40,8 @@ const REASON_TIMEOUT: Duration = Duration::from_millis(100);
 const REASON_CHARS_MAX: usize = 200;
 /// How long a node may keep a reader waiting before another one is asked.
 const STALL_TIMEOUT: Duration = Duration::from_secs(5);
+/// A frame of 8K fits, even without compression.
+const PICTURE_BYTES_MAX: usize = 128 << 20;
 /// Idle connections kept for each node.
 const IDLE_CONNECTIONS_MAX: usize = 16;
 /// How long they are kept: well below the time after which a node closes them.
@@ -360,7 +362,7 @@ impl ChunkClient {
                 .await
                 .ok()
                 .filter(|response| response.status().is_success())?;
-            let body = http_body_util::Limited::new(response.into_body(), CHUNK_BYTES_MAX);
+            let body = http_body_util::Limited::new(response.into_body(), PICTURE_BYTES_MAX);
             Some(timeout(deadline, body.collect()).await.ok()?.ok()?.to_bytes())
         })
     }

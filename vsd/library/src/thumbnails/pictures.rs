@@ -21,7 +21,7 @@ use vsd_core_media::{
     packaging::{
         presentation::Stream,
         retime::Retimer,
-        thumbnails::{self, CONTRAST_ENOUGH, Recipe},
+        thumbnails::{self, CONTRAST_ENOUGH, FrameUse, Recipe},
     },
     upload::host::Program,
 };
@@ -111,6 +111,27 @@ impl Pictures {
     ) -> Result<Bytes, Failure> {
         let make = self.of_fragments(media, track, recipe).map_ok(|[strip]| strip);
         self.once((track.sha256, name), Box::pin(make)).await
+    }
+
+    /// The frame that is shown at a time.
+    #[boxed]
+    pub async fn frame(
+        &self,
+        media: &Arc<Media>,
+        at_ms: u64,
+        frame_use: FrameUse,
+    ) -> Result<Bytes, Failure> {
+        let stream = media.playable()?.picture().ok_or_else(no_picture)?;
+        let recipe = thumbnails::frame_at(stream, at_ms.saturating_mul(1_000), frame_use);
+        let make = self.of_fragments(media, &stream.track, recipe).map_ok(|[frame]| frame);
+
+        match frame_use {
+            FrameUse::Terminal => {
+                self.once((stream.track.sha256, format!("{at_ms}.ppm")), Box::pin(make)).await
+            }
+            // It is large, and asked for once.
+            FrameUse::Still => make.await,
+        }
     }
 
     /// A JPEG as the pixels that a terminal draws: `width` wide at 16 to 9, or else in its own shape.

@@ -1,8 +1,8 @@
-//! Which bytes and filters give a poster or a strip of the storyboard.
+//! Which bytes and filters give a poster, a single frame or a strip of the storyboard.
 
 use std::ops::Range;
 
-use vs_core::{manifest::Track, subtitles::webvtt::timestamp};
+use vs_core::{manifest::Track, media::picture::deinterlace_filter, subtitles::webvtt::timestamp};
 
 use super::presentation::Stream;
 
@@ -29,9 +29,24 @@ const TILES_MAX: usize = 300;
 const IMAGE_INPUT: &str = "-format_whitelist jpeg_pipe,png_pipe,webp_pipe,mjpeg";
 const JPEG: &str = "-frames:v 1 -c:v mjpeg -q:v 4 -f image2pipe";
 const PPM: &str = "-frames:v 1 -c:v ppm -f image2pipe";
+const PNG: &str = "-frames:v 1 -c:v png -pred up -compression_level 3 -f image2pipe";
 const RAW: &str = "-frames:v 1 -c:v rawvideo -f rawvideo";
 /// The filters that turn a poster into the input of [`contrast`].
 const BRIGHTNESS: &str = "scale=32:18:flags=area,format=gray";
+
+/// A frame may be stored so much later than it is shown.
+const REORDERING_US_MAX: u64 = 250_000;
+/// Times are asked for in milliseconds, so a frame counts from this much before its start.
+const ROUNDING_US: u64 = 500;
+
+/// What a single frame is made for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FrameUse {
+    /// Few pixels, as a PPM.
+    Terminal,
+    /// All pixels, as a PNG.
+    Still,
+}
 
 /// One run of ffmpeg with this many outputs. Its arguments are separated by spaces.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -93,6 +108,30 @@ fn picture_at(stream: &Stream, at_us: u64) -> Recipe<2> {
         at_us - key_us
     );
     let output_args = poster_outputs(&stream.track, 0, &select);
+    Recipe { ranges: vec![bytes], input_args: "-f mp4", output_args }
+}
+
+/// The frame that is shown at a time. Beyond the end, that is the last one.
+#[must_use]
+pub fn frame_at(stream: &Stream, at_us: u64, frame_use: FrameUse) -> Recipe<1> {
+    let track = &stream.track;
+    let at_us = at_us.min(track.duration_us) + ROUNDING_US;
+    let (Range { start, .. }, key_us) = stream.bytes_for(at_us);
+    let (Range { end, .. }, _) = stream.bytes_for(at_us + REORDERING_US_MAX);
+
+    // `fps` repeats each frame until the next, so that one is there at any time. `tpad` does that for the last.
+    let picture = track.picture();
+    let select = format!(
+        "{},setpts=PTS-STARTPTS,tpad=stop=-1:stop_mode=clone,fps=2000:round=up,trim=start={}us",
+        deinterlace_filter(picture.width, picture.height),
+        at_us.saturating_sub(key_us)
+    );
+    let (side_max, format) = match frame_use {
+        FrameUse::Terminal => (TERMINAL_SIDE_MAX, PPM),
+        FrameUse::Still => (u32::MAX, PNG),
+    };
+    let output_args = [format!("-vf {select},{} {format}", scale_to_rgb(track, side_max))];
+    let bytes = start..end;
     Recipe { ranges: vec![bytes], input_args: "-f mp4", output_args }
 }
 
@@ -192,7 +231,11 @@ fn fit(track: &Track, side_max: u32) -> (u32, u32) {
 
 /// The filters that bring a frame to that size and to the colours of a JPEG.
 fn scale(track: &Track, side_max: u32) -> String {
+    scale_to_rgb(track, side_max) + ",format=yuvj420p"
+}
+
+fn scale_to_rgb(track: &Track, side_max: u32) -> String {
     let (width, height) = fit(track, side_max);
     let tone_map = track.picture().hdr.map(|hdr| hdr.tone_map_filter() + ",").unwrap_or_default();
-    format!("scale={width}:{height},setsar=1,{tone_map}format=rgb24,format=yuvj420p")
+    format!("scale={width}:{height},setsar=1,{tone_map}format=rgb24")
 }
