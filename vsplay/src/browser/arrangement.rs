@@ -98,8 +98,8 @@ pub(super) enum Direction {
 pub(super) enum Arrangement {
     #[default]
     Lines,
-    /// With so many upright tiles in each band.
-    Wall(usize),
+    /// With so many such tiles in each band.
+    Wall(usize, Tile),
     /// Bands of tiles, with one line for each row between the bands.
     Shelves(Vec<Band>),
 }
@@ -110,9 +110,9 @@ impl Arrangement {
         let line = Band { positions: position..position + 1, tile: None };
         match self {
             Self::Lines => line,
-            Self::Wall(across) => {
+            Self::Wall(across, tile) => {
                 let start = position - position % across;
-                Band { positions: start..start + across, tile: Some(Tile::UPRIGHT) }
+                Band { positions: start..start + across, tile: Some(*tile) }
             }
             Self::Shelves(bands) => bands
                 .iter()

@@ -8,14 +8,15 @@ use ratatui::{
 };
 use vs_core::{
     text::{counted, sanitize},
-    unit::format_length,
+    unit::{format_length, human_bytes},
 };
-use vs_json::video::tag_text;
-use vs_library::{artwork::PictureRole, folder::FOLDER_TAG, watching::is_begun};
+use vs_json::{values::non_empty, video::tag_text};
+use vs_library::{artwork::PictureRole, folder::FOLDER_TAG, naming::VideoKind, watching::is_begun};
 use vs_screen::{text::truncate, theme::Theme};
 use vs_wire::v1;
 
 use super::{
+    filmstrip,
     listing::Listing,
     load::Preview,
     posters::{Fit, ScreenPictures},
@@ -41,30 +42,53 @@ pub(super) fn draw(
 ) {
     let Some(row) = listing.marked() else { return };
 
+    let used_rows = if !pictures.are_drawn() {
+        0
+    } else if let Some(clip) = row.video().filter(|it| it.video_kind() == VideoKind::Clip)
+        && listing.marked_moment().is_none()
+        && let room = (Rect { height: area.height.saturating_sub(TEXT_ROWS_MIN), ..area })
+        && let Some(rows) = filmstrip::draw(cells, room, clip, pictures, theme)
+    {
+        rows + 1
+    } else {
+        place_cover(area, listing, preview, pictures)
+    };
+
+    let [_, text_area] =
+        Layout::vertical([Constraint::Length(used_rows), Constraint::Fill(1)]).areas(area);
+    let lines = lines_of(row, listing.marked_moment(), preview, text_area, theme);
+    Paragraph::new(lines).wrap(Wrap { trim: false }).render(text_area, cells);
+}
+
+/// Puts the picture of the marked row at the top of `area`, and returns how many rows that takes.
+fn place_cover(
+    area: Rect,
+    listing: &Listing,
+    preview: &Preview,
+    pictures: &mut ScreenPictures<'_>,
+) -> u16 {
+    let Some((row, video)) = listing.marked().and_then(|row| Some((row, row.cover()?))) else {
+        return 0;
+    };
+
     // The picture's place is kept while it loads, so that the text does not jump. On a small screen,
     // the videos of a folder and the extras of a film need the room.
-    let picture_rows = (area.width * 9 / 32).min(PICTURE_ROWS_MAX);
+    let rows = (area.width * 9 / 32).min(PICTURE_ROWS_MAX);
     let has_contents = matches!(row, Row::Folder(_) | Row::Playlist(_) | Row::Group(_))
         || !preview.rows.is_empty();
     let text_rows_min = if has_contents { 2 * TEXT_ROWS_MIN } else { TEXT_ROWS_MIN };
-    let shows_cover = pictures.are_drawn() && area.height >= picture_rows + text_rows_min;
-    let cover = if shows_cover { row.cover() } else { None };
-    let heights = [Constraint::Length(picture_rows), Constraint::Fill(1)];
-    let [picture_area, below] =
-        Layout::vertical(heights).spacing(u16::from(picture_rows > 8)).areas(area);
-
-    if let Some(video) = cover {
-        let role = match (row.is_title(), listing.is_on_tile()) {
-            (true, true) => PictureRole::Backdrop,
-            (true, false) => PictureRole::Poster,
-            (false, _) => PictureRole::Still,
-        };
-        pictures.place(video, role, picture_area, Fit::Whole);
+    if area.height < rows + text_rows_min {
+        return 0;
     }
 
-    let text_area = if cover.is_some() { below } else { area };
-    let lines = lines_of(row, listing.marked_moment(), preview, text_area, theme);
-    Paragraph::new(lines).wrap(Wrap { trim: false }).render(text_area, cells);
+    let role = match (row.is_title(), listing.is_on_tile()) {
+        (true, true) => PictureRole::Backdrop,
+        (true, false) => PictureRole::Poster,
+        (false, _) => PictureRole::Still,
+    };
+    let motif = pictures.moment_or(video, listing.marked_moment(), role);
+    pictures.place(video, motif, Rect { height: rows, ..area }, Fit::Whole);
+    rows + u16::from(rows > 8)
 }
 
 fn lines_of(
@@ -189,6 +213,9 @@ fn video_facts(video: &v1::Video) -> Vec<String> {
     summary.extend(video.year.map(|year| year.to_string()).or(recorded));
     let mut facts = vec![summary.join(" · ")];
 
+    if video.video_kind() == VideoKind::Clip {
+        facts.extend(footage_facts(video));
+    }
     if !video.title.starts_with(&video.series) {
         facts.push(format!("Series: {}", video.series));
     }
@@ -211,6 +238,17 @@ fn video_facts(video: &v1::Video) -> Vec<String> {
     let tags: Vec<_> = tags.map(|tag| tag_text(&tag.key, &tag.value)).collect();
     facts.extend((!tags.is_empty()).then(|| format!("Tags: {}", tags.join(", "))));
     facts
+}
+
+/// What tells one clip of a card from another. Lines without a value are empty.
+fn footage_facts(video: &v1::Video) -> [String; 2] {
+    let fps = (video.fps_milli > 0).then(|| format!("{} fps", f64::from(video.fps_milli) / 1e3));
+    let timecode = non_empty(&video.timecode).map(|timecode| format!("TC {timecode}"));
+    let lines = [
+        vec![non_empty(&video.codec), fps, Some(human_bytes(video.logical_bytes))],
+        vec![non_empty(&video.camera), timecode],
+    ];
+    lines.map(|facts| Vec::from_iter(facts.into_iter().flatten()).join(" · "))
 }
 
 fn audience(viewers: &[String]) -> String {

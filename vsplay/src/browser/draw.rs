@@ -108,6 +108,8 @@ fn why_empty(place: &Place) -> &'static str {
     match place {
         Place::Home => "No videos yet. An uploader can add some: vsctl upload -r FOLDER",
         Place::Shelf(Shelf::Search, _) => "No matches.",
+        Place::Seen(words) if words.trim().is_empty() => "Describe what is seen, in English.",
+        Place::Seen(_) => "No picture fits.",
         Place::Shelf(..) => "There is nothing here.",
         Place::Playlist { .. } => "This playlist is empty.",
         Place::Related { .. } => "No other editions or extras.",
@@ -132,6 +134,7 @@ fn draw_header(cells: &mut Buffer, area: Rect, state: &State, theme: Theme) {
     let title = match &listing.place {
         Place::Home => "Library".to_owned(),
         Place::Shelf(Shelf::Search, words) => format!("Search: {words}{cursor}"),
+        Place::Seen(words) => format!("Search pictures: {words}{cursor}"),
         Place::Shelf(shelf, name) if name.is_empty() || *shelf == Shelf::Batch => {
             shelf_title(*shelf).to_owned()
         }
@@ -225,7 +228,8 @@ fn footer_lines(state: &State, columns: usize, theme: Theme) -> Vec<Line<'static
             return editor_lines(*field, videos.len(), text, columns, theme);
         }
 
-        Mode::Searching => vec![&enter, "ctrl-w delete word"],
+        Mode::Searching if matches!(listing.place, Place::Seen(_)) => vec![&enter, "ctrl-v words"],
+        Mode::Searching => vec![&enter, "ctrl-w delete word", "ctrl-v pictures"],
         Mode::Browsing | Mode::Confirming { .. } | Mode::Choosing(_) => {
             vec!["type to search", &enter, "? help"]
         }

@@ -188,7 +188,8 @@ impl Listing {
             (loaded.rows, self.arrangement) = home::lay_out(&loaded.sections, &self.viewport);
             loaded.total = loaded.rows.len();
         } else if self.viewport.is_wall {
-            self.arrangement = Arrangement::Wall(self.viewport.tiles_across(Tile::UPRIGHT));
+            let tile = if self.place.lists_titles() { Tile::UPRIGHT } else { Tile::WIDE };
+            self.arrangement = Arrangement::Wall(self.viewport.tiles_across(tile), tile);
         } else {
             self.arrangement = Arrangement::Lines;
         }

@@ -15,7 +15,7 @@ use super::{
 use crate::playback::open::Library;
 
 /// The lists whose first entries the first screen shows.
-const HOME_SHELVES: [Shelf; 8] = [
+const HOME_SHELVES: [Shelf; 9] = [
     Shelf::Live,
     Shelf::Continue,
     Shelf::NextEpisodes,
@@ -24,10 +24,12 @@ const HOME_SHELVES: [Shelf; 8] = [
     Shelf::AllSeries,
     Shelf::FilledPlaylists,
     Shelf::Subfolders,
+    Shelf::Clips,
 ];
 /// One list alone fills a screen of 50 lines.
 const HOME_ROWS_PER_SHELF: u32 = 45;
 const PREVIEW_ROWS: u32 = 24;
+const TYPING_PAUSE: Duration = Duration::from_millis(300);
 
 /// What the details show beyond the row itself.
 #[derive(Debug, Default)]
@@ -46,33 +48,51 @@ pub(super) async fn rows(
 ) -> Result<Rows, Failure> {
     let (shelf, name) = match place {
         Place::Home => return home(&library).await,
+        Place::Seen(words) => return seen(&library, &words, wanted).await,
         Place::Shelf(shelf, name) => (shelf, name),
         Place::Related { video, .. } => (Shelf::Related, video),
         Place::Playlist { id, .. } => (Shelf::Playlist, id),
     };
 
-    let limit = u32::try_from(wanted.len()).unwrap_or(u32::MAX).min(PAGE_ITEMS_MAX);
     let request = v1::BrowseRequest {
         offset: wanted.start as u64,
         order: order.into(),
         group_batches: true,
-        ..v1::BrowseRequest::of(shelf, &name, limit)
+        ..v1::BrowseRequest::of(shelf, &name, page_items(&wanted))
     };
     let is_search = shelf == Shelf::Search && !name.trim().is_empty();
     let listed =
         if is_search { library.search(request).await? } else { library.browse(request).await? };
+    Ok(rows_of(listed, wanted.start))
+}
 
+async fn seen(library: &Library, words: &str, wanted: Range<usize>) -> Result<Rows, Failure> {
+    if words.trim().is_empty() {
+        return Ok(Rows::default());
+    }
+
+    // The next key drops this request, so the model is spared the unfinished words.
+    tokio::time::sleep(TYPING_PAUSE).await;
+    let listed = library.find_seen(words, wanted.start as u64, page_items(&wanted)).await?;
+    Ok(rows_of(listed, wanted.start))
+}
+
+fn page_items(wanted: &Range<usize>) -> u32 {
+    u32::try_from(wanted.len()).unwrap_or(u32::MAX).min(PAGE_ITEMS_MAX)
+}
+
+fn rows_of(listed: v1::BrowseResponse, offset: usize) -> Rows {
     let next_episode = listed.series.as_ref().map(|series| &series.next);
     let start = listed.videos().position(|video| Some(&video.id) == next_episode).unwrap_or(0);
-    Ok(Rows {
-        offset: wanted.start,
+    Rows {
+        offset,
         total: usize::try_from(listed.total).unwrap_or(usize::MAX),
         start,
         is_total_open: listed.is_total_open,
         notice: listed.notice.clone(),
         rows: Row::all_of(listed).collect(),
         sections: Vec::new(),
-    })
+    }
 }
 
 async fn home(library: &Library) -> Result<Rows, Failure> {
@@ -97,9 +117,6 @@ async fn home(library: &Library) -> Result<Rows, Failure> {
     let years = library.browse(v1::BrowseRequest::of(Shelf::Years, "", 2)).await?;
     if years.groups().count() > 1 {
         sections.push(Section { shelf: Shelf::Years, total: None, rows: Vec::new() });
-    }
-    if !sections.is_empty() {
-        sections.push(Section { shelf: Shelf::Clips, total: None, rows: Vec::new() });
     }
     Ok(Rows { start: 1, sections, ..Rows::default() })
 }

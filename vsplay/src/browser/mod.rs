@@ -9,6 +9,7 @@ mod banner;
 mod change;
 mod details;
 mod draw;
+mod filmstrip;
 mod home;
 mod listing;
 mod load;

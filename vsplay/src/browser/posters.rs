@@ -12,13 +12,16 @@ use futures::{
 };
 use ratatui::layout::Rect;
 use tokio::sync::OnceCell;
-use vs_client::{connect::chunk::ChunkClient, rpc};
+use vs_client::connect::chunk::ChunkClient;
 use vs_library::artwork::PictureRole;
 use vs_wire::v1;
 use vsplay_core::picture::{Frame, Palette};
 
 use crate::{
-    playback::open::Library,
+    playback::{
+        gateway::{PICTURE_TIMEOUT, find_gateway},
+        open::Library,
+    },
     ui::{gallery::Still, picture::StillMode},
 };
 
@@ -27,12 +30,17 @@ const KEPT_MAX: usize = 200;
 const LOADING_MAX: usize = 6;
 /// The gateway runs ffmpeg for a new picture, so none is asked for while the cursor passes by.
 const DELAY: Duration = Duration::from_millis(80);
-const TIMEOUT: Duration = Duration::from_secs(20);
 /// A new video may not have its picture yet, and a gateway may come back.
 const RETRY_AFTER: Duration = Duration::from_secs(20);
 
 /// The id of a video, and which of its pictures.
-pub(super) type PictureId = (String, PictureRole);
+pub(super) type PictureId = (String, Motif);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Motif {
+    Artwork(PictureRole),
+    Frame { at_ms: u64 },
+}
 
 /// What becomes of a picture whose shape is not that of its room.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -133,12 +141,12 @@ impl ScreenPictures<'_> {
     }
 
     /// Puts a picture into a room, whose cells have to stay blank. Returns whether it is there yet.
-    pub(super) fn place(&mut self, video: &str, role: PictureRole, room: Rect, fit: Fit) -> bool {
+    pub(super) fn place(&mut self, video: &str, motif: Motif, room: Rect, fit: Fit) -> bool {
         if room.is_empty() {
             return false;
         }
         let Some(mode) = self.mode else { return false };
-        let id = (video.to_owned(), role);
+        let id = (video.to_owned(), motif);
         self.asked.push(id.clone());
         let Some(Ok(picture)) = self.posters.known.get_mut(&id) else { return false };
 
@@ -159,6 +167,22 @@ impl ScreenPictures<'_> {
         true
     }
 
+    /// Whether no gateway has sent this picture when it was last asked for.
+    pub(super) fn has_failed(&self, video: &str, motif: Motif) -> bool {
+        matches!(self.posters.known.get(&(video.to_owned(), motif)), Some(Err(_)))
+    }
+
+    /// The frame of a moment that a search has found, if it can be had, and otherwise the artwork.
+    pub(super) fn moment_or(
+        &self,
+        video: &str,
+        moment: Option<&v1::Moment>,
+        role: PictureRole,
+    ) -> Motif {
+        let frame = moment.map(|moment| Motif::Frame { at_ms: moment.start_ms });
+        frame.filter(|frame| !self.has_failed(video, *frame)).unwrap_or(Motif::Artwork(role))
+    }
+
     /// Takes away the pictures that would hide the text of an area.
     pub(super) fn clear(&mut self, area: Rect) {
         self.stills.retain(|still| !still.area.cells.intersects(area));
@@ -175,19 +199,16 @@ async fn fetch(
     library: Library,
     http: ChunkClient,
     gateway: Arc<OnceCell<String>>,
-    (video, role): PictureId,
+    (video, motif): PictureId,
 ) -> Option<Frame> {
     tokio::time::sleep(DELAY).await;
-    let addr =
-        gateway.get_or_try_init(|| find_gateway(&library).map(|addr| addr.ok_or(()))).await.ok()?;
+    let find = || find_gateway(&library.cluster).map(|addr| addr.ok_or(()));
+    let addr = gateway.get_or_try_init(find).await.ok()?;
 
-    let path = format!("/videos/{video}/thumbnail.ppm?width=96&picture={}", role.as_str());
-    Frame::of_ppm(&http.get_from_gateway(addr, &path, TIMEOUT).await?)
-}
-
-async fn find_gateway(library: &Library) -> Option<String> {
-    let request = v1::ListNodesRequest { consistency: v1::Consistency::Stale.into() };
-    let nodes =
-        library.cluster.query(TIMEOUT, request, rpc!(admin.list_nodes)).await.ok()?.value.items;
-    Some(nodes.into_iter().find(|node| node.status().is_up() && node.has_role("gateway"))?.addr)
+    let file = match motif {
+        Motif::Artwork(role) => format!("thumbnail.ppm?picture={}", role.as_str()),
+        Motif::Frame { at_ms } => format!("frame.ppm?at_ms={at_ms}"),
+    };
+    let path = format!("/videos/{video}/{file}");
+    Frame::of_ppm(&http.get_from_gateway(addr, &path, PICTURE_TIMEOUT).await?)
 }

@@ -10,6 +10,8 @@ pub(super) enum Place {
     Home,
     /// With the folder, the series or the words, if the list takes them.
     Shelf(Shelf, String),
+    /// The moments whose picture fits these words.
+    Seen(String),
     /// The editions and extras of the film or the series that has this video and this name.
     Related {
         video: String,
@@ -24,15 +26,22 @@ pub(super) enum Place {
 impl Place {
     /// The words, if this is a search.
     pub(super) fn search(&self) -> Option<&str> {
-        if let Self::Shelf(Shelf::Search, words) = self { Some(words) } else { None }
+        match self {
+            Self::Shelf(Shelf::Search, words) | Self::Seen(words) => Some(words),
+            _ => None,
+        }
     }
 
-    /// Whether it can be drawn as a wall of posters.
-    pub(super) fn has_posters(&self) -> bool {
-        matches!(
-            self,
-            Self::Home | Self::Shelf(Shelf::Films | Shelf::AllSeries | Shelf::NewTitles, _)
-        )
+    /// Whether it has films and series, whose posters are upright.
+    pub(super) fn lists_titles(&self) -> bool {
+        matches!(self, Self::Shelf(Shelf::Films | Shelf::AllSeries | Shelf::NewTitles, _))
+    }
+
+    /// Whether it is drawn as a wall of pictures unless the user chooses.
+    pub(super) fn suits_wall(&self) -> bool {
+        let lists_clips =
+            matches!(self, Self::Shelf(Shelf::Clips | Shelf::Period | Shelf::Batch, _));
+        matches!(self, Self::Home | Self::Seen(_)) || self.lists_titles() || lists_clips
     }
 
     /// The orders that it can have, the usual one first.
@@ -40,6 +49,7 @@ impl Place {
         use Order::{Added, Longest, Name, Newest, Oldest, Rating, Usual};
         match self {
             Self::Home
+            | Self::Seen(_)
             | Self::Related { .. }
             | Self::Playlist { .. }
             | Self::Shelf(Shelf::FilledPlaylists | Shelf::Years | Shelf::Months, _) => &[Usual],

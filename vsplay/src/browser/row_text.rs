@@ -88,7 +88,7 @@ fn note_in(video: &v1::Video, place: &Place) -> String {
             video.status_name().to_owned()
         }
         Place::Shelf(Shelf::Clips | Shelf::Period | Shelf::Batch, _) => {
-            recorded_day(video).unwrap_or_default()
+            with_day(video, format_length(video.duration_ms))
         }
         _ if let Some(moment) = &video.best_moment => {
             format!("at {}", format_length(moment.start_ms))
@@ -96,10 +96,17 @@ fn note_in(video: &v1::Video, place: &Place) -> String {
         _ if is_begun(video.position_ms, video.duration_ms) => {
             format!("{} left", format_length(video.duration_ms.saturating_sub(video.position_ms)))
         }
+        Place::Shelf(Shelf::Search | Shelf::Folder, _) if video.video_kind() == VideoKind::Clip => {
+            with_day(video, format_length(video.duration_ms))
+        }
         _ => format_length(video.duration_ms),
     };
     let note = if video.is_favourite { format!("♥ {note}") } else { note };
     if video.private { format!("private {note}") } else { note }
+}
+
+fn with_day(video: &v1::Video, length: String) -> String {
+    recorded_day(video).map(|day| format!("{day} {length:>5}")).unwrap_or(length)
 }
 
 /// Formats the day of a recording as far as it is known. A guess has a question mark.

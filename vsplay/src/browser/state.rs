@@ -24,7 +24,7 @@ use super::{
 pub(super) const HELP: &[(&str, &str)] = &[
     ("a-z 0-9 /", "search; part of a title is enough"),
     ("ctrl-w ctrl-u", "delete a word, or the whole line"),
-    ("ctrl-n", "go to the next matching moment in a video"),
+    ("ctrl-v ctrl-n", "search pictures or words; go to a video's next match"),
     ("arrows", "move; also page up, page down, home, end"),
     ("enter", "play a video, or open a list"),
     ("esc", "clear the selection, or go back"),
@@ -138,8 +138,8 @@ pub(super) struct State {
     pub(super) banner: String,
     /// In the order in which they were selected, from any lists.
     pub(super) selected: Vec<v1::Video>,
-    /// The user prefers lines to posters.
-    avoids_wall: bool,
+    /// Whether the user prefers pictures to lines, once they have chosen.
+    prefers_wall: Option<bool>,
     /// Whether the screen and the terminal allow posters.
     allows_wall: bool,
 }
@@ -153,7 +153,7 @@ impl State {
             message: None,
             banner: String::new(),
             selected: Vec::new(),
-            avoids_wall: false,
+            prefers_wall: None,
             allows_wall: false,
         };
         if let Some(words) = search {
@@ -173,8 +173,11 @@ impl State {
     /// Arranges the list for a screen.
     pub(super) fn fit(&mut self, screen: Rect, draws_pictures: bool) {
         self.allows_wall = draws_pictures && Viewport::fits_wall(screen);
-        let wants_wall = self.allows_wall && !self.avoids_wall && self.listing.place.has_posters();
-        self.listing.fit(Viewport::new(screen, wants_wall));
+        self.listing.fit(Viewport::new(screen, self.allows_wall && self.wants_wall()));
+    }
+
+    fn wants_wall(&self) -> bool {
+        self.prefers_wall.unwrap_or_else(|| self.listing.place.suits_wall())
     }
 
     /// Whether a key acts on a row, and so has to wait for the rows of the keys before it.
@@ -182,7 +185,7 @@ impl State {
         let is_about_list = matches!(self.mode, Mode::Browsing | Mode::Searching);
         let leaves = key.code == KeyCode::Esc
             || (key.code == KeyCode::Left && !self.listing.viewport().is_wall)
-            || matches!(with_control(key), Some('c' | 'd' | 'q' | 'z' | 'o'));
+            || matches!(with_control(key), Some('c' | 'd' | 'q' | 'z' | 'o' | 'v'));
         is_about_list && !leaves && !is_typing(key)
     }
 
@@ -313,7 +316,22 @@ impl State {
     }
 
     fn search_for(&mut self, words: String) {
-        let place = Place::Shelf(Shelf::Search, words);
+        match self.listing.place {
+            Place::Seen(_) => self.show_search(Place::Seen(words)),
+            _ => self.show_search(Place::Shelf(Shelf::Search, words)),
+        }
+    }
+
+    /// Changes between a search of words and one of pictures, and keeps what was typed.
+    fn toggle_seen(&mut self) {
+        let words = self.listing.place.search().unwrap_or_default().to_owned();
+        match self.listing.place {
+            Place::Seen(_) => self.show_search(Place::Shelf(Shelf::Search, words)),
+            _ => self.show_search(Place::Seen(words)),
+        }
+    }
+
+    fn show_search(&mut self, place: Place) {
         if self.listing.place.search().is_some() {
             self.listing.become_other(place, Order::Usual);
         } else {
@@ -347,9 +365,10 @@ impl State {
             'u' | 'w' if self.listing.place.search().is_some() => self.search(key),
             'w' => self.tell("ctrl-k marks a video as watched"),
             'n' => self.listing.moments_skipped += 1,
+            'v' => self.toggle_seen(),
             'e' => self.open_related(),
             'o' => self.sort(),
-            'g' if self.allows_wall => self.avoids_wall = !self.avoids_wall,
+            'g' if self.allows_wall => self.prefers_wall = Some(!self.wants_wall()),
             'g' => self.tell("the poster view requires colour and a 120×34 terminal"),
             _ => {}
         }

@@ -50,7 +50,11 @@ pub(super) fn draw(
         if picture.height < PICTURE_ROWS_MIN {
             continue;
         }
-        if !row.cover().is_some_and(|video| pictures.place(video, role, picture, Fit::Fill)) {
+        let moment = row.video().and_then(|video| video.best_moment.as_deref());
+        let is_placed = row.cover().is_some_and(|video| {
+            pictures.place(video, pictures.moment_or(video, moment, role), picture, Fit::Fill)
+        });
+        if !is_placed {
             Block::bordered()
                 .border_type(BorderType::Rounded)
                 .style(theme.dim())

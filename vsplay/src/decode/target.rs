@@ -17,11 +17,26 @@ const FPS_MAX: f64 = 30.5;
 /// The rate used for a track whose mean rate is low or unknown, because its real rate may vary.
 const FPS_MIN: f64 = 20.0;
 
+/// Which frames of a track are decoded.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum FrameRate {
+    /// As many as a terminal can show.
+    #[default]
+    ForPlaying,
+    /// Each one of the track.
+    ForStepping,
+}
+
+/// The frames per second by which the player steps through a track.
+pub(crate) fn stepping_fps(track: &Track) -> f64 {
+    if track.fps_milli == 0 { FPS_MIN } else { f64::from(track.fps_milli) / 1e3 }
+}
+
 /// What a track is decoded into.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Target {
     /// RGB frames.
-    Picture { width: usize, height: usize },
+    Picture { width: usize, height: usize, rate: FrameRate },
     /// Samples, stretched in time for this playback speed.
     Audio { speed: f64 },
 }
@@ -30,7 +45,7 @@ impl Target {
     /// The size of one frame or one block of audio.
     pub(super) fn block_bytes(self) -> usize {
         match self {
-            Self::Picture { width, height } => 3 * width * height,
+            Self::Picture { width, height, .. } => 3 * width * height,
             Self::Audio { .. } => SAMPLE_BYTES * (SAMPLE_RATE / AUDIO_BLOCKS_PER_SECOND) as usize,
         }
     }
@@ -39,6 +54,7 @@ impl Target {
     pub(super) fn blocks_per_second(self, track: &Track) -> f64 {
         let fps = (f64::from(track.fps_milli) / 1e3).max(FPS_MIN);
         match self {
+            Self::Picture { rate: FrameRate::ForStepping, .. } => stepping_fps(track),
             Self::Picture { .. } => fps / (fps / FPS_MAX).ceil(),
             Self::Audio { speed } => f64::from(AUDIO_BLOCKS_PER_SECOND) / speed,
         }
@@ -53,7 +69,7 @@ impl Target {
         position: Duration,
     ) -> (Duration, String) {
         match self {
-            Self::Picture { width, height } => {
+            Self::Picture { width, height, .. } => {
                 let picture = Picture::from_init(&track.init).unwrap_or_default();
                 let deinterlace = deinterlace_filter(picture.width, picture.height);
                 let tone_map = picture.hdr.map_or("null".to_owned(), Hdr::tone_map_filter);

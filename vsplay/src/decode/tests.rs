@@ -8,7 +8,7 @@ use std::{
 use tokio_util::task::TaskTracker;
 use vs_core::manifest::{Track, TrackKind};
 
-use super::{decoder::Decoder, video::VideoDecoders};
+use super::{decoder::Decoder, target::FrameRate, video::VideoDecoders};
 use crate::chunk_store::Chunk;
 
 /// A decoder that was fed one segment, which ffmpeg makes with these arguments.
@@ -38,7 +38,7 @@ async fn pixels_at(decoder: Decoder, position: Duration) -> [[u8; 3]; 2] {
     let began = Instant::now();
     video.show_from(Duration::ZERO, decoder);
     loop {
-        if let Some(frame) = video.advance_to(position, Some((32, 32))) {
+        if let Some(frame) = video.advance_to(position, Some((32, 32)), FrameRate::ForPlaying) {
             return [16, 17].map(|row| frame.pixels[row * 32 + 16]);
         }
         assert_eq!(video.current().unwrap().error, None);

@@ -5,12 +5,18 @@ use std::{collections::VecDeque, time::Duration};
 
 use vsplay_core::picture::Frame;
 
-use super::{decoder::Decoder, target::Target};
+use super::{
+    decoder::Decoder,
+    target::{FrameRate, Target},
+};
 
 /// How long before it is shown a rendition starts to be decoded.
 const HEAD_START: Duration = Duration::from_secs(3);
 /// Roughly how long a frame takes from here to the screen.
 const DISPLAY_DELAY: Duration = Duration::from_millis(10);
+
+/// A step ends at the start of a frame, give or take this much.
+const STEP_ROUNDING: Duration = Duration::from_micros(500);
 
 /// Each decoder with the time from which it is shown.
 #[derive(Debug, Default)]
@@ -37,13 +43,17 @@ impl VideoDecoders {
         &mut self,
         position: Duration,
         pixels: Option<(usize, usize)>,
+        rate: FrameRate,
     ) -> Option<Frame> {
-        let due = position + DISPLAY_DELAY;
+        let due = match rate {
+            FrameRate::ForPlaying => position + DISPLAY_DELAY,
+            FrameRate::ForStepping => position + STEP_ROUNDING,
+        };
         while self.0.get(1).is_some_and(|(from, _)| *from <= due) {
             self.0.pop_front();
         }
 
-        let target = pixels.map(|(width, height)| Target::Picture { width, height });
+        let target = pixels.map(|(width, height)| Target::Picture { width, height, rate });
         for (from, decoder) in
             self.0.iter_mut().take_while(|(from, _)| *from <= position + HEAD_START)
         {

@@ -29,6 +29,7 @@ use vs_core::{
     id::NodeId,
     limit::CHUNK_BYTES_MAX,
     manifest::Track,
+    manifest::TrackKind,
     sync::lock,
     text::sanitize,
     unit::duration_in_words,
@@ -53,6 +54,7 @@ use super::{
     outbox::Outbox,
     outputs::Outputs,
     presenter::Presenter,
+    still,
     transfer::{self, ChunkFetch, EngineEvent, EventSender, WriteError},
 };
 use crate::{
@@ -238,6 +240,15 @@ impl Engine {
             Ok(heard) => self.dispatch(heard.map_or(Event::Tick, Event::Heard)),
             Err(why) => self.notify(&format!("no audio: {why}")),
         }
+    }
+
+    /// Returns at once. What has become of the still comes as a notice.
+    pub(crate) fn save_still(&mut self) {
+        if self.player.selected_of(TrackKind::Video).is_none() {
+            return self.notify("cannot save a still: no picture is playing");
+        }
+        let (cluster, events) = (self.cluster.clone(), self.events.clone());
+        still::save(self.manifest.id, self.player.position(), cluster, &self.outbox, events);
     }
 
     /// Returns at once. What has become of the clip comes as a notice.

@@ -5,6 +5,7 @@
 pub(crate) mod clip;
 pub(crate) mod control;
 pub(crate) mod engine;
+pub(crate) mod gateway;
 mod keep;
 mod live;
 mod log;
@@ -18,4 +19,5 @@ mod paced_hash;
 pub(crate) mod positions;
 pub(crate) mod presenter;
 pub(crate) mod report;
+mod still;
 pub(crate) mod transfer;

@@ -30,6 +30,8 @@ use crate::{options::Options, tracks};
 
 /// How long somebody at the keyboard waits for a list or a change.
 pub(crate) const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
+/// An idle node has to load its model first.
+const SEEN_TIMEOUT: Duration = Duration::from_secs(30);
 /// After a read without a quorum, reads are stale for this long, so that not each of them waits to fail.
 const STALE_FALLBACK_TIME: Duration = Duration::from_secs(30);
 const FIRST_SLICE_POLL: Duration = Duration::from_millis(300);
@@ -159,6 +161,24 @@ impl Library {
             ..Default::default()
         };
         self.read(ANSWER_TIMEOUT, ranked, rpc!(search.find)).await
+    }
+
+    /// The videos with moments whose picture fits these words.
+    pub(crate) async fn find_seen(
+        &self,
+        words: &str,
+        offset: u64,
+        limit: u32,
+    ) -> Result<v1::BrowseResponse, Failure> {
+        let request = |consistency| v1::FindRequest {
+            text: words.to_owned(),
+            seen: true,
+            offset,
+            limit,
+            consistency,
+            ..Default::default()
+        };
+        self.read(SEEN_TIMEOUT, request, rpc!(search.find)).await
     }
 
     /// For a stream that has just begun, this waits until its first seconds are recorded.

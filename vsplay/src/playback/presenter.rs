@@ -12,7 +12,7 @@ use vsplay_core::{
 use crate::{
     audio::{speaker::Speaker, volume::Volume},
     chunk_store::Chunk,
-    decode::{decoder::Decoder, video::VideoDecoders},
+    decode::{decoder::Decoder, target::FrameRate, video::VideoDecoders},
 };
 
 /// How long audio and clock wait for the first frame, counted from the arrival of its first chunk.
@@ -24,6 +24,7 @@ pub(crate) struct Presenter {
     pub(crate) video: VideoDecoders,
     pub(crate) subtitles: Subtitles,
     pub(crate) volume: Volume,
+    pub(crate) rate: FrameRate,
     /// No audio output works.
     pub(crate) is_silent: bool,
     /// After a restart, the position whose frame is not decoded yet. The clock is held there.
@@ -98,13 +99,17 @@ impl Presenter {
         decoders.filter(|decoder| player.is_fed(decoder.index)).for_each(Decoder::flush);
     }
 
-    /// The frame for this position, if it is a new one.
+    /// The frame for the player's position, if it is a new one.
     pub(crate) fn next_frame(
         &mut self,
-        position: Duration,
+        player: &Player,
         pixels: Option<(usize, usize)>,
     ) -> Option<Frame> {
-        let frame = self.video.advance_to(position, pixels);
+        if !player.is_paused() {
+            self.rate = FrameRate::ForPlaying;
+        }
+
+        let frame = self.video.advance_to(player.position(), pixels, self.rate);
         if frame.is_some() || pixels.is_none() {
             self.awaited_frame = None;
         }

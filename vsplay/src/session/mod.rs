@@ -317,10 +317,11 @@ impl Session {
             self.react(engine, Reaction::Control(skip));
         }
 
-        let position = engine.player.position();
         let pixels = self.dashboard.as_ref().and_then(Dashboard::picture_pixels);
-        let frame =
-            engine.presenter.as_mut().and_then(|presenter| presenter.next_frame(position, pixels));
+        let frame = engine
+            .presenter
+            .as_mut()
+            .and_then(|presenter| presenter.next_frame(&engine.player, pixels));
         if let Some(dashboard) = &mut self.dashboard {
             dashboard.show(engine, monitor, frame);
         }

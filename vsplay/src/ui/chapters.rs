@@ -7,16 +7,12 @@ use vs_core::text::sanitize;
 use vs_screen::{text::truncate, theme::Theme};
 use vs_wire::v1;
 
+use super::stepping::Step;
+
 /// Later than this into a chapter, the key for the previous one goes back to its start.
 const RESTART_AFTER: Duration = Duration::from_secs(3);
 /// A seek may end a little before the start of its chapter.
 const SEEK_TOLERANCE: Duration = Duration::from_millis(100);
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ChapterStep {
-    Previous,
-    Next,
-}
 
 /// The start and the sanitized title of each chapter, in order.
 #[derive(Clone, Debug, Default)]
@@ -35,14 +31,10 @@ impl Chapters {
     }
 
     /// The chapter that a key leads to from this position.
-    pub(crate) fn step(
-        &self,
-        position: Duration,
-        step: ChapterStep,
-    ) -> Option<&(Duration, String)> {
+    pub(crate) fn step(&self, position: Duration, step: Step) -> Option<&(Duration, String)> {
         match step {
-            ChapterStep::Next => self.0.get(self.begun(position + SEEK_TOLERANCE)),
-            ChapterStep::Previous => {
+            Step::Next => self.0.get(self.begun(position + SEEK_TOLERANCE)),
+            Step::Previous => {
                 self.0.get(self.begun(position.saturating_sub(RESTART_AFTER)).saturating_sub(1))
             }
         }
@@ -108,12 +100,9 @@ mod tests {
 
         let target =
             |from, step| chapters.step(seconds(from), step).map(|(start, _)| start.as_secs());
+        assert_eq!([0, 40, 80].map(|from| target(from, Step::Next)), [Some(40), Some(80), None]);
         assert_eq!(
-            [0, 40, 80].map(|from| target(from, ChapterStep::Next)),
-            [Some(40), Some(80), None]
-        );
-        assert_eq!(
-            [1, 41, 50].map(|from| target(from, ChapterStep::Previous)),
+            [1, 41, 50].map(|from| target(from, Step::Previous)),
             [Some(0), Some(0), Some(40)]
         );
 

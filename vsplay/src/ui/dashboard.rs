@@ -24,7 +24,7 @@ use vsplay_core::{
 
 use super::{
     arrange::{has_room_for_all_panes, layout_panes, split_video},
-    chapters::{ChapterStep, Chapters},
+    chapters::Chapters,
     chat::{ChatScene, edit_draft},
     gallery::Still,
     keys::{self, Command},
@@ -32,6 +32,7 @@ use super::{
     picture::{CELL_PIXELS, PictureArea, StillMode, mode_name},
     scene::{Scene, VideoContent, View},
     skipping::SkipState,
+    stepping::{Step, step_frame},
 };
 use crate::{
     audio::volume::Volume,
@@ -256,7 +257,8 @@ impl Dashboard {
             Command::SeekPercent(percent) => {
                 Control::Seek { position_ms: millis(player.end()) * u64::from(percent) / 100 }
             }
-            Command::Chapter(step) => seek_chapter(engine, step)?,
+            Command::Step(step) if player.is_paused() => step_frame(engine, step)?,
+            Command::Chapter(step) | Command::Step(step) => seek_chapter(engine, step)?,
             Command::Faster => {
                 let speed = SPEED_STEPS.into_iter().find(|step| *step > player.speed())?;
                 Control::Speed { speed }
@@ -317,6 +319,10 @@ impl Dashboard {
             }
             Command::MakeClip => {
                 engine.make_clip(std::mem::take(&mut self.marks));
+                return None;
+            }
+            Command::SaveStill => {
+                engine.save_still();
                 return None;
             }
             Command::WriteReport => {
@@ -599,7 +605,7 @@ fn next_track(engine: &mut Engine, kind: TrackKind) -> Option<Control> {
 }
 
 /// The control that seeks to the next or the previous chapter, if there is one.
-fn seek_chapter(engine: &mut Engine, step: ChapterStep) -> Option<Control> {
+fn seek_chapter(engine: &mut Engine, step: Step) -> Option<Control> {
     let chapters = Chapters::of(&engine.manifest.chapters);
     let Some((start, title)) = chapters.step(engine.player.position(), step) else {
         engine.notify(if chapters.is_empty() {

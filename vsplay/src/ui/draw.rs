@@ -92,6 +92,17 @@ fn state(scene: &Scene, theme: Theme) -> Span<'static> {
     }
 }
 
+/// The position. While the video is paused, it is exact enough to name a frame.
+fn clock(scene: &Scene) -> String {
+    let position = scene.snapshot.position;
+    match scene.snapshot.state {
+        PlaybackState::Paused => {
+            format!("{}.{:03}", format_hms(position), position.subsec_millis())
+        }
+        _ => format_hms(position),
+    }
+}
+
 /// On a narrow screen the context is left out, then the title is shortened.
 fn header(scene: &Scene, theme: Theme, columns: u16) -> Line<'static> {
     let snapshot = &scene.snapshot;
@@ -100,7 +111,7 @@ fn header(scene: &Scene, theme: Theme, columns: u16) -> Line<'static> {
     let mut rest = Line::from(vec![
         Span::styled(format!(" ({}){gap}", scene.id), theme.dim()),
         state(scene, theme),
-        Span::raw(format!("{gap}{} / {}", format_hms(snapshot.position), format_hms(snapshot.end))),
+        Span::raw(format!("{gap}{} / {}", clock(scene), format_hms(snapshot.end))),
     ]);
 
     // The number of an episode may be at the end of its title, and matters more than the quality.
@@ -130,7 +141,7 @@ fn one_line(scene: &Scene, theme: Theme) -> Line<'static> {
     let snapshot = &scene.snapshot;
     Line::from(vec![
         state(scene, theme),
-        Span::raw(format!(" {}/{}", format_hms(snapshot.position), format_hms(snapshot.end))),
+        Span::raw(format!(" {}/{}", clock(scene), format_hms(snapshot.end))),
     ])
 }
 

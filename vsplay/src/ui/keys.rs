@@ -5,8 +5,8 @@ use vs_core::manifest::TrackKind;
 use vs_wire::v1::PlaylistKind;
 
 use super::{
-    chapters::ChapterStep,
     scene::{Pane, View},
+    stepping::Step,
 };
 
 /// What a key asks for.
@@ -16,7 +16,9 @@ pub(crate) enum Command {
     /// By this many seconds.
     SeekBy(i64),
     SeekPercent(u8),
-    Chapter(ChapterStep),
+    Chapter(Step),
+    /// By a frame while the video is paused, and otherwise by a chapter.
+    Step(Step),
     Faster,
     Slower,
     /// Changes the volume by this many points.
@@ -32,6 +34,7 @@ pub(crate) enum Command {
     MarkNode(isize),
     ToggleNode,
     SetView(View),
+    SaveStill,
     WriteReport,
     WriteMessage,
     MarkStart,
@@ -48,7 +51,7 @@ pub(crate) const HELP: &[(&str, &str)] = &[
     ("home 1 - 8", "go to the start; in picture view, to 10% - 80%"),
     ("9 0 m", "quieter, louder, mute"),
     ("f", "toggle full screen or all panes"),
-    (", .", "previous, next chapter"),
+    (", .", "previous, next chapter; when paused, frame"),
     ("[ ]", "slower, faster"),
     ("a # s", "next quality, audio track, subtitles"),
     ("M", "next rendering mode"),
@@ -60,7 +63,7 @@ pub(crate) const HELP: &[(&str, &str)] = &[
     ("↑ ↓ x", "select a node; exclude or include it"),
     ("t b", "write a message; show or hide the chat"),
     ("i o k", "mark start, mark end, save as a clip"),
-    ("w", "write the report now"),
+    ("S w", "save a still; write the report now"),
     ("?", "this help"),
     ("esc", "close the help or the pane, otherwise quit"),
     ("q", "quit; the position is saved"),
@@ -102,8 +105,10 @@ pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
         KeyCode::Char('n') => toggle(view, Pane::Nodes),
         KeyCode::Char('c') => toggle(view, Pane::Consensus),
         KeyCode::Char('l') => toggle(view, Pane::Log),
-        KeyCode::Char(',') | KeyCode::PageUp => Command::Chapter(ChapterStep::Previous),
-        KeyCode::Char('.') | KeyCode::PageDown => Command::Chapter(ChapterStep::Next),
+        KeyCode::Char(',') => Command::Step(Step::Previous),
+        KeyCode::Char('.') => Command::Step(Step::Next),
+        KeyCode::PageUp => Command::Chapter(Step::Previous),
+        KeyCode::PageDown => Command::Chapter(Step::Next),
         KeyCode::Char('[') => Command::Slower,
         KeyCode::Char(']') => Command::Faster,
         KeyCode::Char('a') => Command::NextTrack(TrackKind::Video),
@@ -124,6 +129,7 @@ pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
         KeyCode::Char('i') => Command::MarkStart,
         KeyCode::Char('o') => Command::MarkEnd,
         KeyCode::Char('k') => Command::MakeClip,
+        KeyCode::Char('S') => Command::SaveStill,
         KeyCode::Char('w') => Command::WriteReport,
         KeyCode::Char('?') => Command::SetView(View { help: !view.help, ..view }),
         KeyCode::Esc if view.help => Command::SetView(View { help: false, ..view }),

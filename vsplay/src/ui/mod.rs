@@ -16,5 +16,6 @@ pub(crate) mod panes;
 pub(crate) mod picture;
 pub(crate) mod scene;
 mod skipping;
+mod stepping;
 #[cfg(test)]
 mod tests;

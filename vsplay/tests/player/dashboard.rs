@@ -212,7 +212,7 @@ fn lost_terminal_ends_the_player_and_the_position_is_resumed() {
 
     let mut terminal = open_at(&[VIDEO_ID], "00:00:2");
     terminal.press("\x1b[H");
-    terminal.wait_for("00:00:00 / ");
+    terminal.wait_for("00:00:00.000 / ");
     terminal.quit();
     assert!(!saved.exists(), "a return to the start forgets the position");
 }
@@ -231,7 +231,8 @@ fn keys_go_from_chapter_to_chapter_and_forced_subtitles_follow_the_audio() {
     let mut terminal = Terminal::open(&fake, &[VIDEO_ID]);
     terminal.wait_for("PLAYING");
 
-    for (keys, text) in [(" 0", "Arrival"), ("..", "00:00:50"), (",", "00:00:26")] {
+    for (keys, text) in [(" 0", "Arrival"), ("\x1b[6~\x1b[6~", "00:00:50"), ("\x1b[5~", "00:00:26")]
+    {
         terminal.press(keys);
         terminal.wait_for(text);
     }
@@ -240,6 +241,9 @@ fn keys_go_from_chapter_to_chapter_and_forced_subtitles_follow_the_audio() {
     terminal.press("#");
     terminal.wait_for("audio: German");
     terminal.wait_for("Later words");
+
+    terminal.press(" .");
+    terminal.wait_for("chapter: Departure");
     terminal.quit();
 }
 
