@@ -1,9 +1,6 @@
 //! Lists the groups of copies among the videos that a caller sees.
 
-use std::{
-    cmp::Reverse,
-    collections::{BTreeSet, HashMap},
-};
+use std::{cmp::Reverse, collections::HashMap};
 
 use prost::Message;
 use tokio::task::block_in_place;
@@ -45,11 +42,14 @@ struct Member {
 }
 
 /// Something that a video has beside its picture.
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, PartialEq, Eq)]
 enum Extra {
-    File(Hash),
-    /// An audio or subtitle track, as it is named to the user.
-    Track(String),
+    /// A kept file or a track of subtitles.
+    Content(Hash),
+    /// The audio track with this number among those of its name. Sound is not compared, since most copies have encoded it.
+    Audio(String, usize),
+    /// A picture without lost chunks.
+    Intact,
 }
 
 impl SearchService {
@@ -227,7 +227,7 @@ fn freed_by(members: &[Member]) -> u64 {
     members.iter().map(|member| member.freed_bytes).sum()
 }
 
-/// Lists the kept files and the tracks of a video, each with its name.
+/// Lists what deleting a video could lose beside its picture, each with its name.
 fn extras_of(
     view: &View<'_>,
     caller: &Caller,
@@ -239,21 +239,32 @@ fn extras_of(
     let mut extras = Vec::new();
     for file in files_of(view, caller, &video)? {
         let companion = file.extent.filter(|extent| Some(extent.sha256) != asset.sha256);
-        extras.extend(companion.map(|it| (Extra::File(it.sha256), file.path.name().to_owned())));
+        extras.extend(companion.map(|it| (Extra::Content(it.sha256), file.path.name().to_owned())));
     }
 
-    let tracks = BTreeSet::from_iter(asset.tracks.iter().filter_map(track_name));
-    extras.extend(tracks.into_iter().map(|name| (Extra::Track(name.clone()), name)));
+    let mut audio_counts = HashMap::new();
+    for track in asset.tracks.iter().filter(|track| !is_derived(track)) {
+        if track.kind == TrackKind::Subtitle {
+            extras.push((Extra::Content(track.sha256), track_name(track, "subtitles")));
+        } else if track.kind == TrackKind::Audio {
+            let name = track_name(track, "audio");
+            let count = audio_counts.entry(name.clone()).or_default();
+            *count += 1;
+            extras.push((Extra::Audio(name.clone(), *count), name));
+        }
+    }
+
+    if !asset.damaged {
+        extras.push((Extra::Intact, "undamaged data".to_owned()));
+    }
     Ok(extras)
 }
 
-/// `English subtitles`, or `audio`. `None` for a track that is neither, or that can be made again.
-fn track_name(track: &Track) -> Option<String> {
-    let kind = match track.kind {
-        _ if track.is_screen_text() || Rendition::from_name(&track.name).is_some() => return None,
-        TrackKind::Audio => "audio",
-        TrackKind::Subtitle => "subtitles",
-        _ => return None,
-    };
-    Some(track.language_tag().map_or(kind.to_owned(), |tag| format!("{} {kind}", tag.name())))
+fn is_derived(track: &Track) -> bool {
+    track.is_screen_text() || Rendition::from_name(&track.name).is_some()
+}
+
+/// `English subtitles`, or `audio`.
+fn track_name(track: &Track, kind: &str) -> String {
+    track.language_tag().map_or(kind.to_owned(), |tag| format!("{} {kind}", tag.name()))
 }

@@ -28,7 +28,7 @@ Examples:
   vsctl search --seen child on a red bicycle 2019
 
 Ignores case and accents, and tolerates a typo in a title. With -q, --watch or
-status=trashed, it lists the same videos as `vsctl find`.";
+status=trashed, a search of words lists the same videos as `vsctl find`.";
 
 #[derive(Args, Debug)]
 pub(crate) struct SearchArgs {

@@ -6,7 +6,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     manifest::Track,
 };
-use vsd_base::{boxed, config::MediaConfig};
+use vsd_base::config::MediaConfig;
 use vsd_core_frames::sampling::Sampling;
 use vsd_core_media::{
     encode::encoder::{Encoder, Priority, feed},
@@ -33,7 +33,6 @@ impl Sampler {
     }
 
     /// Sends the frames of a track, whose bytes are `chunks`. Fails unless all of it was decoded.
-    #[boxed]
     pub async fn sample(
         &self,
         track: &Track,

@@ -225,13 +225,7 @@ impl Library {
         let stream = view.stream(record.id)?.as_ref().map_or(v1::StreamState::None, stream_state);
         let note = Self::note_of(view, &asset, stream, context)?;
 
-        let mut status = video_status(&asset.status);
-        let mut purge_at_ms = 0;
-        if let Some(trashed) = &record.trashed {
-            status = VideoStatus::Trashed;
-            let keep_ms = view.setting(SettingName::TrashKeep)?;
-            purge_at_ms = to_wall_ms(view, trashed.at.plus_ms(keep_ms))?;
-        }
+        let (status, purge_at_ms) = status_of(view, record, &asset)?;
 
         let layout_width = self.meta.layouts().width(view, asset.placement_epoch)?;
         let is_played = |track: &&Track| {
@@ -359,6 +353,17 @@ pub(super) fn is_in_own(
 
 pub(super) fn marks_to_wire(video: &VideoRecord, asset: &AssetRecord) -> Vec<v1::Mark> {
     video.marks(asset.chapters(), asset.duration_ms()).into_iter().map(Into::into).collect()
+}
+
+/// The status of a video, and when it is purged. That is 0 unless it is in the trash.
+fn status_of(
+    view: &View<'_>,
+    record: &VideoRecord,
+    asset: &AssetRecord,
+) -> Result<(VideoStatus, u64), Failure> {
+    let Some(trashed) = &record.trashed else { return Ok((video_status(&asset.status), 0)) };
+    let keep_ms = view.setting(SettingName::TrashKeep)?;
+    Ok((VideoStatus::Trashed, to_wall_ms(view, trashed.at.plus_ms(keep_ms))?))
 }
 
 fn settings_of(

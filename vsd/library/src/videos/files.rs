@@ -14,7 +14,7 @@ use vs_core::{
     error::Failure,
     hash::Hash,
     id::VideoId,
-    manifest::{ORIGINAL_TRACK, Track, TrackKind},
+    manifest::{ORIGINAL_TRACK, Track},
     natural::NaturalKey,
     text::{fold, is_same_text},
 };

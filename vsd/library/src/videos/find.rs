@@ -250,7 +250,7 @@ pub fn asset_of(view: &View<'_>, video: &VideoRecord) -> Result<AssetRecord, Fai
 }
 
 /// The content of a video, with the tracks that this caller gets.
-pub(super) fn asset_for(
+pub fn asset_for(
     view: &View<'_>,
     caller: &Caller,
     video: &VideoRecord,
