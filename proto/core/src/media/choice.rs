@@ -135,8 +135,13 @@ impl fmt::Display for TrackChoice {
 
 fn is_candidate(track: &Track, kind: TrackKind) -> bool {
     let is_forced = kind == TrackKind::Subtitle && track.has_flag(TrackFlag::Forced);
-    let is_extra = track.has_flag(TrackFlag::Commentary) || track.is_screen_text();
-    track.kind == kind && !is_forced && !is_extra
+    track.kind == kind && !is_forced && !is_only_on_request(track)
+}
+
+/// Whether no player may pick a track by itself.
+#[must_use]
+pub fn is_only_on_request(track: &Track) -> bool {
+    track.has_flag(TrackFlag::Commentary) || track.is_screen_text()
 }
 
 /// The positions of the candidates without a language. A rendition is the same track again.

@@ -49,7 +49,7 @@ pub(super) async fn complete(
         Completion { added: details.into_iter().map(str::to_owned).collect(), warnings };
 
     let tracks = app.load_manifest(video).await?.tracks;
-    if tracks.iter().all(|track| track.kind != TrackKind::Subtitle) {
+    if tracks.iter().all(|track| track.kind != TrackKind::Subtitle || track.is_screen_text()) {
         completion.warnings.extend(captions::fetch(path, yt_dlp).await?);
     }
 

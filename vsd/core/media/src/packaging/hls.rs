@@ -7,6 +7,7 @@ use vs_core::{
     manifest::{Track, TrackKind},
     media::{
         captions::is_captions,
+        choice::is_only_on_request,
         details::TrackFlag,
         menu::labels,
         picture::{Hdr, dolby_vision_5_level},
@@ -216,7 +217,7 @@ fn media_line(
 ) -> String {
     let yes_or_no = |is_set| if is_set { "YES" } else { "NO" };
     let default = yes_or_no(is_default);
-    let autoselect = yes_or_no(is_default || !track.has_flag(TrackFlag::Commentary));
+    let autoselect = yes_or_no(is_default || !is_only_on_request(track));
 
     let mut attributes = String::new();
     if track.channels > 0 {
