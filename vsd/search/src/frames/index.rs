@@ -109,35 +109,36 @@ impl FrameIndex {
         self.keeper().and_then(|node| node.report).is_some_and(|report| report.has_vision)
     }
 
-    /// Connects to the keeper, unless that is this node.
-    async fn connect(&self) -> Result<Option<Client>, Failure> {
+    /// The keeper, unless that is this node.
+    fn other_keeper(&self) -> Result<Option<v1::NodeInfo>, Failure> {
         let keeper = self.keeper().ok_or_else(|| {
             Failure::new(ErrorCode::Conflict, "no node has the role `worker`")
                 .because("a worker looks at the frames of the videos")
         })?;
-        if keeper.id == self.meta.node().0 {
-            return Ok(None);
-        }
-
-        let addrs = std::slice::from_ref(&keeper.addr);
-        let connected = Client::connect(self.meta.connector(), addrs, CONNECT_TIMEOUT).await;
-        connected.map(Some).map_err(|_| {
-            let what = format!("cannot reach {}", NodeId(keeper.id));
-            Failure::new(ErrorCode::OtherServer, what)
-                .because("it keeps the fingerprints and the vectors")
-                .hint("start it, or see `vsctl status`")
-        })
+        Ok((keeper.id != self.meta.node().0).then_some(keeper))
     }
 
     pub(crate) async fn copy_pairs(&self) -> Result<v1::CopyPairs, Failure> {
-        let Some(keeper) = self.connect().await? else { return self.own_copy_pairs().await };
-        call(ANSWER_TIMEOUT, keeper.search().get_copy_pairs(v1::GetCopyPairsRequest {})).await
+        let Some(keeper) = self.other_keeper()? else { return self.own_copy_pairs().await };
+        let asked = async {
+            let mut search = self.connect(&keeper).await?.search();
+            call(ANSWER_TIMEOUT, search.get_copy_pairs(v1::GetCopyPairsRequest {})).await
+        };
+        asked.await.map_err(|failure| blame(&keeper, failure))
     }
 
     pub(crate) async fn seen_assets(&self, text: String) -> Result<v1::SeenAssets, Failure> {
-        let Some(keeper) = self.connect().await? else { return self.own_seen_assets(&text).await };
-        let request = v1::GetSeenAssetsRequest { text };
-        call(ANSWER_TIMEOUT, keeper.search().get_seen_assets(request)).await
+        let Some(keeper) = self.other_keeper()? else { return self.own_seen_assets(&text).await };
+        let asked = async {
+            let mut search = self.connect(&keeper).await?.search();
+            call(ANSWER_TIMEOUT, search.get_seen_assets(v1::GetSeenAssetsRequest { text })).await
+        };
+        asked.await.map_err(|failure| blame(&keeper, failure))
+    }
+
+    async fn connect(&self, keeper: &v1::NodeInfo) -> Result<Client, Failure> {
+        let addrs = std::slice::from_ref(&keeper.addr);
+        Client::connect(self.meta.connector(), addrs, CONNECT_TIMEOUT).await
     }
 
     /// The answer of this node itself. It asks no other, so two cannot wait for each other.
@@ -235,4 +236,14 @@ impl FrameIndex {
         });
         picture.is_listed && picture.is_on_nodes && !has_failed
     }
+}
+
+/// Names a keeper that does not answer. The client would otherwise try the other nodes, which all ask that one.
+fn blame(keeper: &v1::NodeInfo, failure: Failure) -> Failure {
+    if !matches!(failure.code, ErrorCode::Unreachable | ErrorCode::Timeout) {
+        return failure;
+    }
+    Failure::new(ErrorCode::OtherServer, format!("cannot reach {}", NodeId(keeper.id)))
+        .because("it keeps the fingerprints and the vectors")
+        .hint("start it, or see `vsctl status`")
 }
