@@ -456,6 +456,10 @@ fn commands_of_all_releases_still_decode() {
         &super::mismatches::entries(),
         include_bytes!("../golden/commands-v26-checks.bin"),
     );
+    assert_written_as(
+        &super::footage::entries(),
+        include_bytes!("../golden/commands-v26-footage.bin"),
+    );
 }
 
 #[test]

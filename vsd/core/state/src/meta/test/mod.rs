@@ -13,6 +13,7 @@ mod daily_views;
 mod derived;
 mod edit_basis;
 mod events;
+mod footage;
 mod golden;
 mod golden_24;
 mod golden_25;
