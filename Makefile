@@ -181,6 +181,7 @@ long: test-build
 	  --skip live::encoders:: --skip library::import:: --skip apps::clients:: --skip operations::soak::
 	@PATH=$$(.dev/servers.sh install ffmpeg)/bin:$$PATH && export PATH && \
 	  $(CARGO) $(BLACK_BOX) --include-ignored tracks::checks:: tracks::captions::
+	@$(CARGO) test --workspace --exclude vs-sim --lib -- --ignored --nocapture --test-threads 1 frames::large::
 	@$(CARGO) sim
 
 soak: test-build

@@ -17,7 +17,8 @@ const WEIGHTS: &str = "model.safetensors";
 /// So many bytes at the end of the weights tell one model from another.
 const IDENTIFYING_BYTES: i64 = 1 << 20;
 /// A frame with a lower cosine does not show what a query asks for.
-const SIMILARITY_MIN: f32 = 0.05;
+/// It was chosen for the default model, on `tests/outside/seen-queries.tsv`.
+const SIMILARITY_MIN: f32 = 0.06;
 const CHANNELS: usize = 3;
 
 pub(crate) struct ModelFolder {

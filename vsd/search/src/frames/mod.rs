@@ -8,5 +8,7 @@
 mod fingerprints;
 pub(crate) mod index;
 mod job;
+#[cfg(test)]
+mod large;
 mod pictures;
 mod vectors;
