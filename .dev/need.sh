@@ -42,6 +42,7 @@ if [ "${1:-}" = tests ]; then
   command -v tmux >/dev/null || packages+=(tmux)
   command -v rclone >/dev/null || packages+=(rclone)
   command -v cadaver >/dev/null || packages+=(cadaver)
+  command -v tesseract >/dev/null || packages+=(tesseract-ocr tesseract-ocr-eng)
 
   command -v faketime >/dev/null || optional+=(faketime)
   command -v ip >/dev/null || optional+=(iproute2)

@@ -9,6 +9,7 @@ mod consensus;
 mod disks;
 mod events;
 mod extract;
+mod footage;
 mod formats;
 mod gateway;
 mod journal;

@@ -62,6 +62,7 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsd stop", STARTED, End::Succeeds),
     ("vsd status", STARTED, End::Succeeds),
     ("vsctl upload -r test-clips", "mkdir test-clips && cp bunny.mp4 test-clips", End::Succeeds),
+    ("vsctl search --seen", "", End::Refused(6)),
     ("vsctl verify /media/card", "", End::Refused(9)),
     (
         "vsd init --config /etc/vsd.toml --user vsd --join",

@@ -7,5 +7,5 @@ mod cases;
 mod corpus;
 mod embedded;
 mod opensearch;
-mod shelf;
+pub(crate) mod shelf;
 mod speech;

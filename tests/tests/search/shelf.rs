@@ -53,12 +53,12 @@ pub(super) fn fill(tools: &Tools, is_wanted: impl Fn(&str) -> bool) {
 
 /// The titles of the matches, in their order.
 #[track_caller]
-pub(super) fn found(tools: &Tools, words: &str) -> Vec<String> {
+pub(crate) fn found(tools: &Tools, words: &str) -> Vec<String> {
     let page = tools.vsctl(&["search", "-o", "json", "--", words]).ok().json();
     column(page["items"].as_array().expect("it is a list"), "title")
 }
 
 #[track_caller]
-pub(super) fn await_titles(tools: &Tools, words: &str, titles: &[&str]) {
+pub(crate) fn await_titles(tools: &Tools, words: &str, titles: &[&str]) {
     wait_for(words, || (found(tools, words) == titles).then_some(()));
 }

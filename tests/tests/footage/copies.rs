@@ -1,0 +1,140 @@
+//! `vsctl duplicates`.
+
+use std::{fs, path::Path};
+
+use nix::sys::signal::Signal;
+use serde_json::{Value, json};
+use vs_tests::{
+    Cluster, Node, Tools, files_below,
+    line::{must, vsctl},
+    program,
+    secured::Library,
+    wait::wait_for,
+};
+
+use super::clips::{draw, make};
+use crate::browsing::household::{id_of, upload, write};
+
+/// Draws twelve seconds of colours that move. Another seed is another recording.
+fn record(tools: &Tools, name: &str, seed: u32) -> String {
+    let filters = format!(
+        "nullsrc=s=8x6:r=2:d=12,geq=lum='255*mod(abs(sin(X*12.9+Y*78.2+N*37.7+{seed})*43758),1)':cb=128:cr=128,\
+         scale=320:180:flags=bicubic,framerate=25:interp_start=0:interp_end=255:scene=100"
+    );
+    draw(tools, name, &filters, &["-crf", "18"]).display().to_string()
+}
+
+/// Each listed video as `[group, title, relation]`, once all are fingerprinted.
+#[track_caller]
+fn listed(tools: &Tools) -> Vec<Value> {
+    let row = |it: &Value| json!([it["group"], it["title"], it["relation"]]);
+    let mut rows = Vec::from_iter(tools.items(&["duplicates", "--wait"]).iter().map(row));
+    rows.sort_by_key(Value::to_string);
+    rows
+}
+
+fn fingerprint_files(data_dir: &Path) -> Vec<Vec<u8>> {
+    let folders = ["fingerprints", "fingerprint-samples"].map(|name| data_dir.join(name));
+    let files = folders.iter().flat_map(|folder| files_below(folder));
+    files.filter_map(|path| fs::read(path).ok()).collect()
+}
+
+#[test]
+fn copies_are_grouped_under_the_best_and_later_uploads_follow() {
+    let mut node = Node::start(&[]);
+    let tools = &node.tools().clone();
+    let original = record(tools, "Original.mp4", 1);
+    record(tools, "Other.mp4", 2);
+    make(tools, "Small.mp4", &["-i", &original, "-vf", "scale=160:90", "-crf", "28"]);
+    make(tools, "Part.mp4", &["-ss", "3", "-t", "6", "-i", &original, "-vf", "scale=640:360"]);
+    write(tools, "Part.en.srt", "1\n00:00:01,000 --> 00:00:02,000\nHello\n");
+    upload(tools, &[]);
+
+    let mut group = vec![
+        json!([1, "Original", "best"]),
+        json!([1, "Part", "cut"]),
+        json!([1, "Small", "scaled"]),
+    ];
+    assert_eq!(listed(tools), group);
+    vsctl(tools, "duplicates").ok().says(&["cut at 0:03", "English subtitles", "1 group"]);
+
+    // Bare ids get piped into `rm`, and the part has subtitles that would be lost.
+    assert_eq!(vsctl(tools, "duplicates -q").ok().out().trim(), id_of(tools, "Small"));
+    assert_eq!(tools.ls(&[]).len(), 4, "nothing was deleted");
+
+    node.stop(Signal::SIGTERM);
+    node.restart();
+    make(tools, "Worse.mp4", &["-i", &original, "-crf", "32"]);
+    upload(tools, &[]);
+    group.push(json!([1, "Worse", "encoded"]));
+    assert_eq!(listed(tools), group);
+
+    must(tools, "rm Original Worse Small --yes");
+    assert_eq!(listed(tools), [Value::Null; 0]);
+}
+
+#[test]
+fn a_group_has_only_what_the_caller_sees() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    let original = record(admin, "Original.mp4", 1);
+    let _ = admin.upload(Path::new(&original), &["--private"]);
+    for (name, size) in [("Large.mp4", "scale=240:136"), ("Small.mp4", "scale=160:90")] {
+        let _ = admin.upload(&make(admin, name, &["-i", &original, "-vf", size]), &[]);
+    }
+    assert_eq!(listed(admin).len(), 3);
+
+    let ben = library.add_user("ben", "viewer");
+    assert_eq!(listed(&ben), [json!([1, "Large", "best"]), json!([1, "Small", "scaled"])]);
+}
+
+#[test]
+fn fingerprints_are_encrypted_and_go_with_a_trim_or_a_purge() {
+    let plain = Node::start(&[]);
+    let key = plain.work_dir().join("key");
+    program::run(program::bare(program::path("vsd")).arg("new-key").arg(&key)).ok();
+    let encrypted = Node::start(&[&format!("storage.key_file={}", key.display())]);
+
+    let original = record(plain.tools(), "Original.mp4", 1);
+    for node in [&plain, &encrypted] {
+        let _ = node.tools().upload(Path::new(&original), &[]);
+        listed(node.tools());
+    }
+    let whole = fingerprint_files(&plain.data_dir());
+    let sealed = fingerprint_files(&encrypted.data_dir()).concat();
+    assert!(!whole.is_empty() && !sealed.is_empty());
+    for file in &whole {
+        let middle = &file[file.len() / 2..][..16];
+        assert!(!sealed.windows(middle.len()).any(|bytes| bytes == middle));
+    }
+
+    // The trash keeps the whole video, and so its fingerprint.
+    let tools = plain.tools();
+    must(tools, "clip Original --to 6 --replace --yes");
+    let uncut = vsctl(tools, "trash -q").ok().out();
+    must(tools, &format!("purge {} --yes", uncut.trim()));
+    wait_for("only the fingerprint of what is left", || {
+        let left = fingerprint_files(&plain.data_dir());
+        (!left.is_empty() && left.iter().all(|file| !whole.contains(file))).then_some(())
+    });
+
+    must(tools, "purge Original --yes");
+    wait_for("no fingerprint", || fingerprint_files(&plain.data_dir()).is_empty().then_some(()));
+}
+
+#[test]
+fn each_node_lists_what_one_has_fingerprinted() {
+    let mut cluster = Cluster::start(3, &[]);
+    let tools = &cluster.tools(2).clone();
+    let original = record(tools, "Original.mp4", 1);
+    make(tools, "Small.mp4", &["-i", &original, "-vf", "scale=160:90"]);
+    upload(tools, &[]);
+
+    assert_eq!(listed(tools).len(), 2);
+    assert_eq!(listed(cluster.tools(1)), listed(tools));
+
+    // Without the fingerprints, "no duplicates" would be a guess.
+    cluster.kill(0);
+    let _ = cluster.await_leader_among(&[1, 2]);
+    vsctl(tools, "duplicates").exits_nonzero().says(&["cannot reach n1"]);
+}
