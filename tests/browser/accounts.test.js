@@ -19,17 +19,20 @@ scenario('a member of the household', {}, (t) =>
     await accept(page, await node.vsctl('user', 'invite', 'ana'));
 
     await t.test('a login by password is listed by the name of its device', async () => {
-      await page.context().clearCookies();
-      await page.goto(`${node.url}/login`);
-      await logIn(page, 'ana');
+      for (let login = 0; login < 2; login++) {
+        await page.context().clearCookies();
+        await page.goto(`${node.url}/login`);
+        await logIn(page, 'ana');
+      }
 
+      // These are the invitation and the first login. The page leaves out its own browser.
       await page.goto(`${node.url}/devices`);
       assert.equal(await page.getByText('Safari on an iPhone').count(), 2);
     });
 
     await t.test('a folder has Edit only once one has a video in it', async () => {
       const edit = page.getByRole('link', { name: 'Edit', exact: true });
-      await page.goto(`${node.url}/browse/folder?name=Films`);
+      await page.goto(`${node.url}/browse/folders?name=Films`);
       await page.getByRole('link', { name: 'Add', exact: true }).waitFor();
       assert.equal(await edit.count(), 0);
 
@@ -60,12 +63,12 @@ scenario('a member of the household', {}, (t) =>
       await page.getByText(/“Photos” was left out.*1 video to upload: a\.mp4/s).waitFor();
     });
 
-    await t.test('a viewer who is muted reads why the box for messages is gone', async () => {
+    await t.test('a viewer reads why the box for messages is gone once the chat is closed', async () => {
       const created = await node.vsctl('live', 'create', 'Wedding', '-o', 'json');
       await page.goto(`${node.url}${new URL(JSON.parse(created).watch_url).pathname}`);
       await page.locator('#chat [name=text]').waitFor();
 
-      await node.vsctl('chat', 'mute', 'Wedding', 'ana');
+      await node.vsctl('chat', 'mode', 'Wedding', 'off');
       await page.getByText('turned messages off for you').waitFor();
     });
   }),
