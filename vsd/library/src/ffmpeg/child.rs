@@ -38,7 +38,7 @@ use vsd_core_media::{
     },
 };
 
-use super::{limits::Limits, recorded};
+use super::{limits::Limits, recorded, spawner};
 
 /// Containers that are opened, by ffmpeg's names. Playlists and anything else that names other
 /// files are not among them, and so neither is `mlv`. `mjpeg` would take photos.
@@ -162,7 +162,7 @@ impl ChildProcess {
             command.fd_mappings(mappings).map_err(std::io::Error::other)?;
         }
 
-        let mut child = command.spawn()?;
+        let mut child = spawner::spawn(command)?;
         let (Some(stdout), Some(stderr)) = (child.stdout.take(), child.stderr.take()) else {
             return Err(std::io::Error::other("the child has no pipes"));
         };

@@ -11,3 +11,4 @@ pub(crate) mod loopback;
 pub mod original_cutter;
 mod recorded;
 pub mod runner;
+mod spawner;
