@@ -184,8 +184,12 @@ impl Revision<'_> {
         match Rendition::from_name(&old.name) {
             // Drafts grow meanwhile, so `apply` carries them over.
             _ if old.is_draft() => None,
-            // Captions have the times of the old pictures, so a job extracts them again.
-            None if is_extracted(old) && !self.has_same_picture(tracks) => None,
+            // Captions and screen text are of the old pictures, and a job can make them again.
+            None if (is_extracted(old) || old.is_screen_text())
+                && !self.has_same_picture(tracks) =>
+            {
+                None
+            }
             Some(Rendition::Quick { .. } | Rendition::H264 { .. }) => {
                 self.has_same_picture(tracks).then(|| old.clone())
             }
