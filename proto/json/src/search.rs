@@ -43,7 +43,7 @@ row! {
         start_ms: Option<u64> = (copy.relation() == Relation::Cut).then_some(copy.start_ms),
         /// What purging it frees on the nodes.
         freed_bytes: u64 = copy.freed_bytes,
-        /// The kept files and the tracks that the best video does not have. For the best one, those that no copy has.
+        /// What it has and the best video does not, such as files, tracks or more pixels. For the best one, what no copy has.
         only_here: Vec<String> = copy.only_here.clone(),
     }
 }

@@ -56,7 +56,11 @@ fn copies_are_grouped_under_the_best_and_later_uploads_follow() {
         json!([1, "Small", "scaled"]),
     ];
     assert_eq!(listed(tools), group);
-    vsctl(tools, "duplicates").ok().says(&["cut at 0:03", "English subtitles", "1 group"]);
+    vsctl(tools, "duplicates").ok().says(&[
+        "cut at 0:03",
+        "English subtitles, more pixels",
+        "1 group",
+    ]);
 
     // Bare ids get piped into `rm`, and the part has subtitles that would be lost.
     assert_eq!(vsctl(tools, "duplicates -q").ok().out().trim(), id_of(tools, "Small"));
@@ -86,6 +90,21 @@ fn a_group_has_only_what_the_caller_sees() {
 
     let ben = library.add_user("ben", "viewer");
     assert_eq!(listed(&ben), [json!([1, "Large", "best"]), json!([1, "Small", "scaled"])]);
+}
+
+#[test]
+fn the_only_copy_of_another_account_is_not_offered_for_deletion() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    let original = record(admin, "Original.mp4", 1);
+    let _ = admin.upload(Path::new(&original), &["--private"]);
+    let _ = library.add_user("ana", "uploader").upload(Path::new(&original), &["--private"]);
+
+    assert_eq!(
+        listed(admin),
+        [json!([1, "Original", "best"]), json!([1, "Original", "identical"])]
+    );
+    assert_eq!(vsctl(admin, "duplicates -q").ok().out(), "");
 }
 
 #[test]

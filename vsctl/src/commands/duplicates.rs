@@ -129,7 +129,8 @@ fn print_summary(found: &v1::Duplicates, app: &App) {
         let bytes = human::bytes(&app.style, found.freed_bytes);
         app.ui.message(&format!("{groups}; deleting all but the best of each frees {bytes}"));
     } else if found.pending == 0 && app.style.is_for_people() {
-        app.ui.message("no duplicates");
+        let among = if found.skipped > 0 { " among the videos that were compared" } else { "" };
+        app.ui.message(&format!("no duplicates{among}"));
     }
 
     if found.pending > 0 {

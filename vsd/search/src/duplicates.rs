@@ -1,6 +1,9 @@
 //! Lists the groups of copies among the videos that a caller sees.
 
-use std::{cmp::Reverse, collections::HashMap};
+use std::{
+    cmp::Reverse,
+    collections::{HashMap, HashSet},
+};
 
 use prost::Message;
 use tokio::task::block_in_place;
@@ -44,12 +47,10 @@ struct Member {
 /// Something that a video has beside its picture.
 #[derive(Debug, PartialEq, Eq)]
 enum Extra {
-    /// A kept file or a track of subtitles.
+    /// A kept file, a poster or a track of subtitles.
     Content(Hash),
-    /// The audio track with this number among those of its name. Sound is not compared, since most copies have encoded it.
-    Audio(String, usize),
-    /// A picture without lost chunks.
-    Intact,
+    /// The audio or video track with this number among those of its name. Its content is not compared.
+    Track(String, usize),
 }
 
 impl SearchService {
@@ -64,8 +65,8 @@ impl SearchService {
         let is_fingerprinting = state.view().setting(SettingName::DuplicatesAuto)? == 1;
         drop(state);
 
-        let _slot = self.slots.acquire().await;
         let found = self.frames.copy_pairs().await?;
+        let _slot = self.slots.acquire().await;
         let pairs = Vec::from_iter(found.pairs.iter().map(pair_from_wire));
         let unsampled = found.unsampled.unwrap_or_default();
 
@@ -156,8 +157,28 @@ impl SearchService {
                 extras[at].iter().filter(|(it, _)| !others.iter().any(|other| has(other, it)));
             duplicate.only_here = own.map(|(_, name)| name.clone()).take(ONLY_HERE_MAX).collect();
         }
+
+        if let [v1::Duplicate { video: Some(best), .. }, copies @ ..] = &mut described[..] {
+            for copy in copies {
+                copy.only_here.extend(copy.video.iter().flat_map(|it| advantages(it, best)));
+            }
+        }
         Ok(v1::DuplicateGroup { videos: described })
     }
+}
+
+/// Names what makes a copy worth keeping although another video is the best of its group.
+fn advantages(copy: &v1::Video, best: &v1::Video) -> Vec<String> {
+    let pixels = |video: &v1::Video| u64::from(video.width) * u64::from(video.height);
+    let is_of_other_owner = copy.owner != best.owner && !copy.owner.is_empty();
+
+    let advantages = [
+        (best.damaged && !copy.damaged).then(|| "undamaged data".to_owned()),
+        (pixels(copy) > pixels(best)).then(|| "more pixels".to_owned()),
+        (best.camera.is_empty() && !copy.camera.is_empty()).then(|| "the camera's file".to_owned()),
+        is_of_other_owner.then(|| format!("the copy of {}", copy.owner)),
+    ];
+    advantages.into_iter().flatten().collect()
 }
 
 /// Counts the caller's videos of these assets.
@@ -178,10 +199,19 @@ fn pair_from_wire(pair: &v1::CopyPair) -> Pair {
 fn groups_of(pairs: &[Pair], catalog: &Catalog, videos: &VideosByAsset) -> Vec<Vec<Member>> {
     let quality_of =
         |asset| if videos.contains_key(&asset) { catalog.asset(asset).map(quality) } else { None };
-    let groups = group(pairs, quality_of);
+    let mut groups = group(pairs, quality_of);
+
+    // A file that was uploaded twice has one asset, and so no pair.
+    let assets_of = |group: &Group| {
+        Vec::from_iter(group.copies.iter().map(|(asset, _)| *asset).chain([group.best]))
+    };
+    let grouped = HashSet::<AssetId>::from_iter(groups.iter().flat_map(assets_of));
+    let repeated =
+        videos.iter().filter(|(asset, of_it)| of_it.len() > 1 && !grouped.contains(asset));
+    groups.extend(repeated.map(|(&best, _)| Group { best, copies: Vec::new() }));
 
     let mut groups = Vec::from_iter(groups.iter().map(|it| members_of(it, catalog, videos)));
-    groups.sort_by_cached_key(|members| Reverse(freed_by(members)));
+    groups.sort_by_cached_key(|members| (Reverse(freed_by(members)), members[0].video));
     groups
 }
 
@@ -242,20 +272,24 @@ fn extras_of(
         extras.extend(companion.map(|it| (Extra::Content(it.sha256), file.path.name().to_owned())));
     }
 
-    let mut audio_counts = HashMap::new();
+    let mut counts = HashMap::new();
     for track in asset.tracks.iter().filter(|track| !is_derived(track)) {
-        if track.kind == TrackKind::Subtitle {
-            extras.push((Extra::Content(track.sha256), track_name(track, "subtitles")));
-        } else if track.kind == TrackKind::Audio {
-            let name = track_name(track, "audio");
-            let count = audio_counts.entry(name.clone()).or_default();
-            *count += 1;
-            extras.push((Extra::Audio(name.clone(), *count), name));
-        }
-    }
+        let name = match track.kind {
+            TrackKind::Subtitle => track_name(track, "subtitles"),
+            TrackKind::Audio => track_name(track, "audio"),
+            TrackKind::Video => "another video track".to_owned(),
+            TrackKind::Poster => "poster".to_owned(),
+            TrackKind::Original | TrackKind::Hidden => continue,
+        };
 
-    if !asset.damaged {
-        extras.push((Extra::Intact, "undamaged data".to_owned()));
+        let count = counts.entry(name.clone()).or_default();
+        *count += 1;
+        let extra = if track.is_sidecar() {
+            Extra::Content(track.sha256)
+        } else {
+            Extra::Track(name.clone(), *count)
+        };
+        extras.push((extra, name));
     }
     Ok(extras)
 }
