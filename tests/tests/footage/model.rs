@@ -45,6 +45,7 @@ fn pattern(number: usize) -> Vec<u8> {
 
 #[test]
 #[ignore = "needs the model: make vision"]
+#[expect(clippy::print_stdout, reason = "the guide quotes the agreement")]
 fn vectors_agree_with_those_of_transformers() {
     let file =
         fs::read(repo::root().join("tests/outside/siglip-reference.json")).expect("it is there");

@@ -105,7 +105,8 @@ impl SearchService {
         };
 
         let (_, age_ms) = self.meta.read_with(request.consistency()).await?;
-        let _slot = self.slots.acquire().await;
+        // Searches of pictures wait for the model one by one, and must not keep those of words waiting.
+        let _slot = if request.seen { None } else { Some(self.slots.acquire().await) };
         let text = &request.text[..request.text.floor_char_boundary(TEXT_BYTES_MAX)];
         let mut search = Search {
             service: self,

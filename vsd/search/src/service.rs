@@ -8,7 +8,7 @@ use std::{
     time::Instant,
 };
 
-use tokio::sync::Semaphore;
+use tokio::{sync::Semaphore, task::JoinSet};
 use vs_core::{
     error::{ErrorCode, Failure},
     sync::lock,
@@ -106,12 +106,17 @@ impl SearchService {
     /// Keeps the index, the fingerprints and the vectors current, for ever.
     #[boxed]
     pub async fn run(self: Arc<Self>) {
-        let indexing = async {
-            if let Some(indexer) = &self.indexer {
+        // Each blocks its task at times, so they must not share one.
+        let mut tasks = JoinSet::new();
+        let [indexing, sampling] = [self.clone(), self.clone()];
+        tasks.spawn(async move {
+            if let Some(indexer) = &indexing.indexer {
                 indexer.run().await;
             }
-        };
-        tokio::join!(indexing, self.frames.run());
+        });
+        tasks.spawn(async move { sampling.frames.keep_sampling().await });
+        tasks.spawn(async move { self.frames.keep_tidying().await });
+        tasks.join_all().await;
     }
 
     /// Whether [`Self::find`] can search what is seen.

@@ -20,7 +20,7 @@ const DISTANCE_MAX: u32 = 12;
 const BUCKET_KEYS_MAX: usize = 2_048;
 /// The most videos that a new one is compared with.
 pub const CANDIDATES_MAX: usize = 64;
-/// For each of those.
+/// The most offsets at which a new video is compared with one other.
 const OFFSETS_MAX: usize = 4;
 
 /// The keys of all stored videos.
@@ -59,6 +59,9 @@ impl CopyIndex {
         for &Key { hash, frame } in keys {
             for quarter in quarters(hash) {
                 let bucket = self.buckets.entry(quarter).or_default();
+                if bucket.len() == BUCKET_KEYS_MAX {
+                    bucket.retain(|entry| self.videos[entry.place as usize].is_some());
+                }
                 if bucket.len() < BUCKET_KEYS_MAX {
                     bucket.push(Entry { hash, frame, place });
                 }

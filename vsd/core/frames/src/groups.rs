@@ -50,7 +50,7 @@ pub enum Relation {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Group {
     pub best: AssetId,
-    /// At least one, the best first.
+    /// The best first.
     pub copies: Vec<(AssetId, Relation)>,
 }
 

@@ -10,8 +10,8 @@ const INTERVAL_MS_MAX: u64 = 10_000;
 const MOVING_INTERVAL_MS: u64 = 3_000;
 /// By how many levels the cells of two pictures differ on average if they are of different shots.
 const SHOT_CHANGE: u32 = 24;
-/// A picture whose cells all lie within so many levels shows nothing.
-const BLANK_RANGE: u8 = 6;
+/// A picture whose pixels all lie within so many levels shows nothing.
+const BLANK_RANGE: u8 = 16;
 
 type Colours = [u8; GRID * GRID * CHANNELS];
 
@@ -40,7 +40,7 @@ impl ShotPicker {
 
         let colours = colours_of(frame, self.sampling.width as usize);
         let previous = self.previous.replace(colours);
-        if is_blank(&colours) {
+        if is_blank(frame) {
             self.changed_ms = None;
             return None;
         }
@@ -83,8 +83,8 @@ fn difference(a: &Colours, b: &Colours) -> u32 {
     sum / u32::try_from(a.len()).unwrap_or(u32::MAX)
 }
 
-fn is_blank(colours: &Colours) -> bool {
-    colours.iter().all(|level| level.abs_diff(colours[0]) <= BLANK_RANGE)
+fn is_blank(frame: &[u8]) -> bool {
+    frame.iter().all(|level| level.abs_diff(frame[0]) <= BLANK_RANGE)
 }
 
 #[cfg(test)]
@@ -110,6 +110,13 @@ mod tests {
     #[test]
     fn black_frames_and_flashes_are_not_picked() {
         assert_eq!(picked([0, 0, 50, 50, 250, 50, 50]), [1_000]);
+    }
+
+    #[test]
+    fn one_star_in_the_night_is_picked() {
+        let mut frame = vec![0; 224 * 224 * CHANNELS];
+        frame[9_000..9_003].fill(200);
+        assert_eq!(ShotPicker::new(Sampling::for_model(224)).push(&frame), Some(0));
     }
 
     #[test]

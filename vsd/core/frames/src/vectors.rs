@@ -5,7 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// For each video.
+/// The most moments that are listed of one video.
 const MOMENTS_MAX: usize = 12;
 /// A frame that follows a fitting one is of the same moment, unless it fits better.
 const SAME_MOMENT_MS: u64 = 10_000;

@@ -68,8 +68,10 @@ pub(crate) struct FrameIndex {
     pub(super) failed: Mutex<BTreeMap<(AssetId, Product), FailedAttempt>>,
     /// The model that the program has last described.
     pub(super) model: Mutex<Option<Model>>,
-    /// The program that encodes queries, and when it was last used.
-    pub(super) queries: tokio::sync::Mutex<Option<(Vision, Instant)>>,
+    /// The program that encodes queries.
+    pub(super) queries: Arc<tokio::sync::Mutex<Option<Vision>>>,
+    /// When pictures were last searched, unless all has been unloaded since.
+    pub(super) searched_at: Mutex<Option<Instant>>,
 }
 
 impl FrameIndex {
@@ -92,7 +94,8 @@ impl FrameIndex {
             vectors: Vectors::open(data_dir, key).into(),
             failed: Mutex::default(),
             model: Mutex::default(),
-            queries: tokio::sync::Mutex::default(),
+            queries: Arc::default(),
+            searched_at: Mutex::default(),
         }
     }
 
@@ -141,7 +144,7 @@ impl FrameIndex {
         Client::connect(self.meta.connector(), addrs, CONNECT_TIMEOUT).await
     }
 
-    /// The answer of this node itself. It asks no other, so two cannot wait for each other.
+    /// Lists the pairs among this node's fingerprints. It asks no other node, so two cannot wait for each other.
     pub(crate) async fn own_copy_pairs(&self) -> Result<v1::CopyPairs, Failure> {
         let pictures = self.current_pictures().await?;
         block_in_place(|| {
@@ -154,8 +157,9 @@ impl FrameIndex {
         })
     }
 
-    /// The answer of this node itself.
+    /// Searches this node's vectors.
     pub(crate) async fn own_seen_assets(&self, text: &str) -> Result<v1::SeenAssets, Failure> {
+        *lock(&self.searched_at) = Some(Instant::now());
         let (model, query) = self.encode_query(text).await?;
         let pictures = self.current_pictures().await?;
 
@@ -187,19 +191,22 @@ impl FrameIndex {
             return Err(failure.because(why).hint(HOW_TO_GET_VISION));
         }
 
-        // The program is put back only after a whole exchange. One that is cancelled halfway would answer the wrong query.
-        let mut slot = self.queries.lock().await;
-        let line = Vec::from_iter(text.split_whitespace()).join(" ") + "\n";
-        let is_current = |(it, _): &(Vision, _)| lock(&self.model).as_ref() == Some(&it.model);
+        let mut slot = self.queries.clone().lock_owned().await;
+        let is_current = |it: &Vision| lock(&self.model).as_ref() == Some(&it.model);
         let mut vision = match slot.take().filter(is_current) {
-            Some((vision, _)) => vision,
+            Some(vision) => vision,
             None => self.start_vision(VisionInput::Queries).await?,
         };
 
-        let vector = vision.encode(line.as_bytes()).await?;
-        let model = vision.model.clone();
-        *slot = Some((vision, Instant::now()));
-        Ok((model, vector))
+        // The exchange goes on if its caller gives up, so that the model stays loaded and answers the right query next.
+        let line = Vec::from_iter(text.split_whitespace()).join(" ") + "\n";
+        let exchange = tokio::spawn(async move {
+            let vector = vision.encode(line.as_bytes()).await?;
+            Ok((slot.insert(vision).model.clone(), vector))
+        });
+        exchange.await.map_err(|error| {
+            Failure::new(ErrorCode::Internal, "cannot encode the query").because(error)
+        })?
     }
 
     pub(super) async fn start_vision(&self, input: VisionInput) -> Result<Vision, Failure> {

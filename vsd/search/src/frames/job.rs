@@ -5,7 +5,7 @@
 
 use std::time::{Duration, Instant};
 
-use futures::{StreamExt, channel::mpsc, future::try_join, stream};
+use futures::{FutureExt, StreamExt, channel::mpsc, future::try_join, stream};
 use nix::sys::statvfs::statvfs;
 use tokio::task::block_in_place;
 use vs_core::{
@@ -14,7 +14,7 @@ use vs_core::{
     sync::lock,
 };
 use vsd_core_frames::{
-    fingerprint::{FRAMES_MAX, Fingerprint},
+    fingerprint::{FRAME_MS, FRAMES_MAX, Fingerprint},
     sampling::Sampling,
     shots::ShotPicker,
     vectors::FrameVectors,
@@ -38,6 +38,10 @@ const UPLOAD_IDLE_MS: u64 = 10_000;
 const FREE_BYTES_MIN: u64 = 256 << 20;
 /// After this many pauses of the job without a query, the model and the vectors leave the memory. That is five minutes.
 const UNLOAD_AFTER_PAUSES: u32 = 60;
+/// What has failed for a passing reason is tried again after this many pauses.
+const RETRY_AFTER_PAUSES: u32 = 60;
+/// While others need the disks and the network, the job reads one chunk in this time.
+const YIELDING_CHUNK_TIME: Duration = Duration::from_secs(1);
 
 /// What is to be made of one video.
 #[derive(Clone, Copy, Debug)]
@@ -49,12 +53,7 @@ struct Task {
 }
 
 impl FrameIndex {
-    pub(crate) async fn run(&self) {
-        tokio::join!(self.keep_sampling(), self.keep_tidying());
-    }
-
-    async fn keep_sampling(&self) {
-        let mut vision = None;
+    pub(crate) async fn keep_sampling(&self) {
         let mut describe_at = Instant::now();
         loop {
             self.describe_model(&mut describe_at).await;
@@ -65,10 +64,11 @@ impl FrameIndex {
                 Vec::new()
             });
             if tasks.is_empty() {
-                vision = None;
                 self.pause_after(began.elapsed()).await;
             }
 
+            // Each batch starts the program anew, since the model may have changed and its processor time is limited.
+            let mut vision = None;
             for task in tasks {
                 if self.has_active_upload().await {
                     self.pause_after(Duration::ZERO).await;
@@ -97,8 +97,12 @@ impl FrameIndex {
             && let Err(failure) = self.start_vision(VisionInput::Frames).await
         {
             tracing::warn!(%failure, "cannot index what is seen");
-            *next_at = Instant::now() + UNLOAD_AFTER_PAUSES * self.meta.timing().encode_retry;
+            *next_at = self.retry_time();
         }
+    }
+
+    fn retry_time(&self) -> Instant {
+        Instant::now() + RETRY_AFTER_PAUSES * self.meta.timing().encode_retry
     }
 
     async fn next_tasks(&self) -> Result<Vec<Task>, Failure> {
@@ -117,14 +121,16 @@ impl FrameIndex {
 
             let tasks = pictures.iter().rev().map(|(&asset, picture)| {
                 let may_make = |product| self.may_make(asset, picture, product);
-                let has_vectors = |it: &Model| lock(&self.vectors).has(asset, picture.version, it);
+                let lacks_vectors =
+                    |it: &Model| !lock(&self.vectors).has(asset, picture.version, it);
                 Task {
                     asset,
                     picture_version: picture.version,
                     fingerprint: wants_fingerprints
                         && may_make(Product::Fingerprint)
                         && !lock(&self.fingerprints).has(asset),
-                    vectors: may_make(Product::Vectors) && !model.as_ref().is_none_or(has_vectors),
+                    vectors: may_make(Product::Vectors)
+                        && model.as_ref().is_some_and(lacks_vectors),
                 }
             });
             tasks.filter(|task| task.fingerprint || task.vectors).take(BATCH_VIDEOS).collect()
@@ -141,6 +147,14 @@ impl FrameIndex {
         uploads.iter().any(|upload| upload.last_active.plus_ms(UPLOAD_IDLE_MS) > now)
     }
 
+    async fn yield_to_people(&self) {
+        let nodes = self.meta.cluster_state().nodes;
+        let has_viewers = nodes.iter().filter_map(|it| it.report.as_ref()).any(|it| it.has_viewers);
+        if has_viewers || self.has_active_upload().await {
+            tokio::time::sleep(YIELDING_CHUNK_TIME).await;
+        }
+    }
+
     /// Does a task, and notes what could not be made.
     async fn attempt(&self, task: Task, vision: &mut Option<Vision>) {
         let Err(failure) = Box::pin(self.sample(task, vision)).await else { return };
@@ -149,7 +163,15 @@ impl FrameIndex {
         // After a failure of both, the next round tries the fingerprint alone. It does not depend on the model.
         let product = if task.vectors { Product::Vectors } else { Product::Fingerprint };
         let is_transient = failure.code != ErrorCode::MediaRejected;
-        let retry_at = is_transient.then(|| Instant::now() + self.meta.timing().probe_retry);
+        self.note_failure(task, product, is_transient.then(|| self.retry_time()));
+
+        // A full disk or a node that is down would otherwise fail the whole library at once.
+        if is_transient {
+            self.pause_after(Duration::ZERO).await;
+        }
+    }
+
+    fn note_failure(&self, task: Task, product: Product, retry_at: Option<Instant>) {
         let attempt = FailedAttempt { picture_version: task.picture_version, retry_at };
         lock(&self.failed).insert((task.asset, product), attempt);
     }
@@ -161,6 +183,10 @@ impl FrameIndex {
         let Some(asset) = asset.filter(|it| is_same(it) && it.tier().is_none()) else {
             return Ok(());
         };
+        if task.fingerprint && asset.duration_ms() > FRAMES_MAX as u64 * FRAME_MS {
+            self.note_failure(task, Product::Fingerprint, None);
+            return Ok(());
+        }
         self.check_room()?;
 
         // The program is put back only after a success, because an error may leave an answer in its pipe.
@@ -204,11 +230,13 @@ impl FrameIndex {
     ) -> Result<(Vec<u8>, FrameVectors), Failure> {
         let no_track = || Failure::new(ErrorCode::MediaRejected, "there is no video track");
         let track = asset.video_track().ok_or_else(no_track)?;
-        let video = block_in_place(|| self.library.open_asset(asset))?;
+        let video = &block_in_place(|| self.library.open_asset(asset))?;
         let listed = video.lists.get(&track.name).ok_or_else(no_track)?.chunks();
 
         // The cache is left to the viewers.
-        let chunks = stream::iter(listed).then(|chunk| self.reader.uncached_chunk(&video, chunk));
+        let chunks = stream::iter(listed).then(|chunk| {
+            self.yield_to_people().then(move |()| self.reader.uncached_chunk(video, chunk))
+        });
         let samplings = [
             task.fingerprint.then_some(Sampling::FINGERPRINT),
             vision.as_ref().map(|vision| Sampling::for_model(vision.model.side)),
@@ -222,13 +250,14 @@ impl FrameIndex {
 
     /// Deletes the files of purged videos, and unloads what no query has needed for a while. Every node does this, because
     /// it may have been the keeper before.
-    async fn keep_tidying(&self) {
+    pub(crate) async fn keep_tidying(&self) {
         loop {
             let began = Instant::now();
             self.delete_purged().await;
 
             let idle = UNLOAD_AFTER_PAUSES * self.meta.timing().encode_retry;
-            if self.queries.lock().await.take_if(|(_, used)| used.elapsed() > idle).is_some() {
+            if lock(&self.searched_at).take_if(|at| at.elapsed() > idle).is_some() {
+                *self.queries.lock().await = None;
                 block_in_place(|| lock(&self.vectors).unload());
             }
             self.pause_after(began.elapsed()).await;

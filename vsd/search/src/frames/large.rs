@@ -1,5 +1,7 @@
 //! The files of a large library. These tests print what `performance.md` quotes, and `make long` runs them.
 
+#![expect(clippy::print_stdout, reason = "the times are for people to read")]
+
 use std::{collections::BTreeMap, time::Instant};
 
 use rand::{Rng, RngExt, SeedableRng, rngs::StdRng};

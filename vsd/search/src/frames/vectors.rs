@@ -23,7 +23,7 @@ pub(super) struct Vectors {
     files: AssetFiles,
     /// The version of each file that was found whole.
     checked: BTreeMap<AssetId, String>,
-    /// The content of some of those.
+    /// The vectors that a search has read.
     loaded: BTreeMap<AssetId, FrameVectors>,
 }
 
