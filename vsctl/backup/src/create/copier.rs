@@ -111,8 +111,7 @@ fn names_by_title(
     track: &Track,
     record: &Record,
 ) -> Box<dyn Iterator<Item = PathBuf> + Send> {
-    let is_beside = matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster);
-    match record.files.first().filter(|first| is_beside && first.is_named_by_title()) {
+    match record.files.first().filter(|first| track.is_sidecar() && first.is_named_by_title()) {
         Some(first) => Box::new(paths_beside(&first.path, track)),
         None => Box::new(paths_by_title(Path::new(""), FOLDER_TAG, &manifest.video, track)),
     }

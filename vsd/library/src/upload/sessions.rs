@@ -17,7 +17,6 @@ use tokio_util::{
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{AssetId, NodeId, UploadId, VideoId},
-    manifest::TrackKind,
     state::NodeState,
     sync::lock,
 };
@@ -532,10 +531,7 @@ pub(super) fn fill_asset(
     session.missing_ms = asset.missing_ms();
 
     let asset = view.track_owners(asset)?.project(asset.clone(), video, HiddenTracks::Included);
-    let sidecars = asset
-        .tracks
-        .iter()
-        .filter(|track| matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster));
+    let sidecars = asset.tracks.iter().filter(|track| track.is_sidecar());
     session.sidecar_hashes = sidecars.map(|track| track.sha256.0.to_vec()).collect();
     Ok(())
 }

@@ -284,8 +284,7 @@ impl<'a> VideoWriter<'a> {
         let gaps = &copy.copied.gaps;
         let missing_bytes: u64 = gaps.iter().map(|gap| gap.missing_bytes).sum();
         let is_all_missing = missing_bytes + track.init.len() as u64 >= track.bytes;
-        let is_sidecar = matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster);
-        if is_all_missing || is_sidecar || source.video.state == VideoState::Purged {
+        if is_all_missing || track.is_sidecar() || source.video.state == VideoState::Purged {
             let _ = fs::remove_file(&copy.path);
             self.faults.push(format!("the chunks of track {} are missing or damaged", track.name));
             return Ok(());

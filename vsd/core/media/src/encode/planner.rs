@@ -40,7 +40,7 @@ const WAITING_JOBS_MAX: usize = 10;
 
 /// Few, so that the renditions of a new upload do not wait for an old library.
 const OPEN_PROBES_MAX: usize = 2;
-/// For transcripts, and for screen text.
+/// So many jobs for transcripts may wait at once, and as many for screen text.
 const WAITING_RECOGNITIONS_MAX: usize = 2;
 
 /// What a planner opens jobs for. Each has its own, because it waits while its jobs do.

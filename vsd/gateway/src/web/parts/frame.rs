@@ -9,7 +9,10 @@ use maud::{DOCTYPE, Markup, html};
 use vsd_base::call::Call;
 use vsd_core_state::{access::caller::Caller, meta::table::Scope};
 
-use super::{assets::asset_url, urls::may_be_embedded};
+use super::{
+    assets::asset_url,
+    urls::{DUPLICATES_PAGE, may_be_embedded},
+};
 use crate::caching::NOT_STORED;
 
 const POLICY: &str = "default-src 'none'; script-src 'self'; img-src 'self'; manifest-src 'self'; \
@@ -35,7 +38,7 @@ const MENU_PAGES: [Destination; 6] = [
     ("All videos", "/?tab=recent", Scope::Read),
     ("Playlists", "/playlist", Scope::Read),
     ("Live", "/live", Scope::Read),
-    ("Duplicates", "/copies", Scope::Upload),
+    ("Duplicates", DUPLICATES_PAGE, Scope::Upload),
     ("Trash", "/?tab=trash", Scope::Upload),
     ("Status", "/status", Scope::Operate),
 ];
