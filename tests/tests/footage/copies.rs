@@ -93,6 +93,20 @@ fn a_group_has_only_what_the_caller_sees() {
 }
 
 #[test]
+fn a_copy_with_a_narration_is_not_offered_for_deletion() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let silent = record(tools, "Silent.mp4", 1);
+    for (name, audio) in [("Music.mp4", "sine=440:d=12"), ("Narrated.mp4", "sine=880:d=12")] {
+        make(tools, name, &["-i", &silent, "-f", "lavfi", "-i", audio, "-c:v", "copy"]);
+    }
+    upload(tools, &[]);
+
+    assert_eq!(listed(tools).len(), 3);
+    assert_eq!(vsctl(tools, "duplicates -q").ok().out().trim(), id_of(tools, "Silent"));
+}
+
+#[test]
 fn the_only_copy_of_another_account_is_not_offered_for_deletion() {
     let library = Library::start(&[]);
     let admin = library.admin();

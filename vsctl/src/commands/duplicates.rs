@@ -9,7 +9,7 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
     text::counted,
 };
-use vs_wire::v1::{self, duplicate::Relation};
+use vs_wire::v1;
 use vsctl_terminal::{
     app::App,
     output::{self, human},
@@ -23,8 +23,8 @@ Examples:
   vsctl duplicates -o json
 
 It deletes nothing. The first call starts fingerprinting the library in the
-background. With -q, it lists only the copies that have nothing but what the
-best video of their group has too.";
+background. Only pictures are compared. So with -q, it lists only the copies
+that have nothing of their own, and no audio but that of the best video.";
 
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
@@ -64,8 +64,7 @@ pub(crate) async fn run(args: DuplicatesArgs, app: &App) -> anyhow::Result<Exit>
 
 /// Scripts pipe bare ids into `rm`, so those must not include the best video, or anything that only a copy has.
 fn is_listed(copy: &v1::Duplicate, app: &App) -> bool {
-    let can_go = copy.relation() != Relation::Best && copy.only_here.is_empty();
-    can_go || app.style.format != OutputFormat::Name
+    copy.is_expendable || app.style.format != OutputFormat::Name
 }
 
 /// Returns whether the library is being fingerprinted now. What was found before is listed in any case.
@@ -128,6 +127,7 @@ fn print_summary(found: &v1::Duplicates, app: &App) {
         let groups = counted(found.total, "group");
         let bytes = human::bytes(&app.style, found.freed_bytes);
         app.ui.message(&format!("{groups}; deleting all but the best of each frees {bytes}"));
+        app.ui.message("only the pictures were compared, so a copy may have other audio");
     } else if found.pending == 0 && app.style.is_for_people() {
         let among = if found.skipped > 0 { " among the videos that were compared" } else { "" };
         app.ui.message(&format!("no duplicates{among}"));

@@ -9,10 +9,7 @@ use prost::Message;
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
-    hash::Hash,
     id::{AssetId, VideoId},
-    manifest::{Track, TrackKind},
-    media::rendition::Rendition,
 };
 use vs_wire::v1::{self, duplicate};
 use vsd_base::{boxed, call::Call, rpc::check_limit};
@@ -25,12 +22,11 @@ use vsd_core_state::{
     access::caller::Caller,
     meta::{Command, View, table::SettingName},
 };
-use vsd_library::videos::{find::asset_for, list::PAGE_BYTES_MAX, packs::files_of};
+use vsd_library::videos::list::PAGE_BYTES_MAX;
 
-use crate::service::SearchService;
+use crate::{inventory::Inventory, service::SearchService};
 
 const GROUP_VIDEOS_MAX: usize = 100;
-const ONLY_HERE_MAX: usize = 20;
 
 /// The videos that the caller sees, by their assets.
 pub(crate) type VideosByAsset = HashMap<AssetId, Vec<VideoId>>;
@@ -42,15 +38,6 @@ struct Member {
     relation: duplicate::Relation,
     start_ms: u64,
     freed_bytes: u64,
-}
-
-/// Something that a video has beside its picture.
-#[derive(Debug, PartialEq, Eq)]
-enum Extra {
-    /// A kept file, a poster or a track of subtitles.
-    Content(Hash),
-    /// The audio or video track with this number among those of its name. Its content is not compared.
-    Track(String, usize),
 }
 
 impl SearchService {
@@ -129,56 +116,40 @@ impl SearchService {
         caller: &Caller,
         members: &[Member],
     ) -> Result<v1::DuplicateGroup, Failure> {
-        let mut described = Vec::new();
-        let mut extras = Vec::new();
+        let mut inventories = Vec::new();
         for member in members.iter().take(GROUP_VIDEOS_MAX) {
-            let Some(video) = self.library.describe_shown(caller, &[member.video])?.pop() else {
-                if described.is_empty() {
-                    break;
+            let shown = self.library.describe_shown(caller, &[member.video])?.pop();
+            match shown.zip(view.video(member.video)?) {
+                Some((video, record)) => {
+                    inventories.push((member, Inventory::take(view, caller, &record, video)?));
                 }
-                continue;
+                None if inventories.is_empty() => break,
+                None => {}
+            }
+        }
+        let Some(((_, best), copies)) = inventories.split_first() else {
+            return Ok(v1::DuplicateGroup::default());
+        };
+
+        // Copies get deleted, so what two of them share is lost all the same unless the best one has it.
+        let describe = |(member, own): &(&Member, Inventory)| {
+            let is_best = member.relation == duplicate::Relation::Best;
+            let only_here = if is_best {
+                own.extras_beyond(&Vec::from_iter(copies.iter().map(|(_, copy)| copy)))
+            } else {
+                [own.extras_beyond(&[best]), own.advantages_over(best)].concat()
             };
-            extras.push(extras_of(view, caller, member.video)?);
-            described.push(v1::Duplicate {
-                video: Some(video),
+            v1::Duplicate {
+                video: Some(own.video.clone()),
                 relation: member.relation.into(),
                 start_ms: member.start_ms,
                 freed_bytes: member.freed_bytes,
-                only_here: Vec::new(),
-            });
-        }
-
-        // Copies get deleted, so what two of them share is lost all the same unless the best one has it.
-        let has =
-            |video: &[(Extra, String)], extra: &Extra| video.iter().any(|(it, _)| it == extra);
-        for (at, duplicate) in described.iter_mut().enumerate() {
-            let others = if at == 0 { &extras[1..] } else { &extras[..1] };
-            let own =
-                extras[at].iter().filter(|(it, _)| !others.iter().any(|other| has(other, it)));
-            duplicate.only_here = own.map(|(_, name)| name.clone()).take(ONLY_HERE_MAX).collect();
-        }
-
-        if let [v1::Duplicate { video: Some(best), .. }, copies @ ..] = &mut described[..] {
-            for copy in copies {
-                copy.only_here.extend(copy.video.iter().flat_map(|it| advantages(it, best)));
+                is_expendable: !is_best && only_here.is_empty() && own.has_only_audio_of(best),
+                only_here,
             }
-        }
-        Ok(v1::DuplicateGroup { videos: described })
+        };
+        Ok(v1::DuplicateGroup { videos: inventories.iter().map(describe).collect() })
     }
-}
-
-/// Names what makes a copy worth keeping although another video is the best of its group.
-fn advantages(copy: &v1::Video, best: &v1::Video) -> Vec<String> {
-    let pixels = |video: &v1::Video| u64::from(video.width) * u64::from(video.height);
-    let is_of_other_owner = copy.owner != best.owner && !copy.owner.is_empty();
-
-    let advantages = [
-        (best.damaged && !copy.damaged).then(|| "undamaged data".to_owned()),
-        (pixels(copy) > pixels(best)).then(|| "more pixels".to_owned()),
-        (best.camera.is_empty() && !copy.camera.is_empty()).then(|| "the camera's file".to_owned()),
-        is_of_other_owner.then(|| format!("the copy of {}", copy.owner)),
-    ];
-    advantages.into_iter().flatten().collect()
 }
 
 /// Counts the caller's videos of these assets.
@@ -255,50 +226,4 @@ fn members_of(group: &Group, catalog: &Catalog, videos: &VideosByAsset) -> Vec<M
 
 fn freed_by(members: &[Member]) -> u64 {
     members.iter().map(|member| member.freed_bytes).sum()
-}
-
-/// Lists what deleting a video could lose beside its picture, each with its name.
-fn extras_of(
-    view: &View<'_>,
-    caller: &Caller,
-    id: VideoId,
-) -> Result<Vec<(Extra, String)>, Failure> {
-    let Some(video) = view.video(id)? else { return Ok(Vec::new()) };
-    let asset = asset_for(view, caller, &video)?;
-
-    let mut extras = Vec::new();
-    for file in files_of(view, caller, &video)? {
-        let companion = file.extent.filter(|extent| Some(extent.sha256) != asset.sha256);
-        extras.extend(companion.map(|it| (Extra::Content(it.sha256), file.path.name().to_owned())));
-    }
-
-    let mut counts = HashMap::new();
-    for track in asset.tracks.iter().filter(|track| !is_derived(track)) {
-        let name = match track.kind {
-            TrackKind::Subtitle => track_name(track, "subtitles"),
-            TrackKind::Audio => track_name(track, "audio"),
-            TrackKind::Video => "another video track".to_owned(),
-            TrackKind::Poster => "poster".to_owned(),
-            TrackKind::Original | TrackKind::Hidden => continue,
-        };
-
-        let count = counts.entry(name.clone()).or_default();
-        *count += 1;
-        let extra = if track.is_sidecar() {
-            Extra::Content(track.sha256)
-        } else {
-            Extra::Track(name.clone(), *count)
-        };
-        extras.push((extra, name));
-    }
-    Ok(extras)
-}
-
-fn is_derived(track: &Track) -> bool {
-    track.is_screen_text() || Rendition::from_name(&track.name).is_some()
-}
-
-/// `English subtitles`, or `audio`.
-fn track_name(track: &Track, kind: &str) -> String {
-    track.language_tag().map_or(kind.to_owned(), |tag| format!("{} {kind}", tag.name()))
 }

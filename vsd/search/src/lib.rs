@@ -12,6 +12,7 @@ mod find;
 mod frames;
 pub mod grpc;
 mod indexer;
+mod inventory;
 mod opensearch;
 pub mod service;
 mod sightings;

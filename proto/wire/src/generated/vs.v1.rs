@@ -24486,9 +24486,12 @@ pub struct Duplicate {
     /// What purging it frees on the nodes. Bytes that copies share count for the first of them.
     #[prost(uint64, tag = "4")]
     pub freed_bytes: u64,
-    /// Up to 20 kept files and tracks that no other video of the group has, or for a copy that the best one does not have.
+    /// What a copy has and the best video does not, such as files, tracks or more pixels. For the best one, what no copy has.
     #[prost(string, repeated, tag = "5")]
     pub only_here: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// It is a copy with nothing of its own, and any audio that it has is known to be that of the best video.
+    #[prost(bool, tag = "6")]
+    pub is_expendable: bool,
 }
 /// Nested message and enum types in `Duplicate`.
 pub mod duplicate {

@@ -99,7 +99,7 @@ fn card(call: &Call, copy: &v1::Duplicate, back: &str) -> Markup {
             p.muted { (dotted([&*picture, &format_length(video.duration_ms), &size, &video.camera])) }
             p.muted dir="auto" { (dotted([&*when_made(video), video.folder().as_str(), &video.owner])) }
             @if !copy.only_here.is_empty() { p dir="auto" { "Only here: " (copy.only_here.join(", ")) } }
-            @if may_change && !is_best {
+            @if may_change {
                 form method="post" action="/selection" {
                     input type="hidden" name="video" value=(video.id);
                     input type="hidden" name="back" value=(back);
