@@ -303,6 +303,10 @@ fn playback_routes() -> Routes {
             .summary("Get the frame that is shown at a time, in its full size")
             .query::<thumbnails::FrameTime>()
             .gives(thumbnails::PNG),
+        Route::new("GET /videos/{id}/frame.jpg", READ, thumbnails::listed_frame)
+            .summary("Get the frame that is shown at a time, for lists")
+            .query::<thumbnails::FrameTime>()
+            .gives("image/jpeg"),
         Route::new("GET /videos/{id}/frame.ppm", READ, thumbnails::terminal_frame)
             .summary("Get the frame that is shown at a time, for terminals")
             .query::<thumbnails::FrameTime>()

@@ -179,3 +179,22 @@ pub(crate) async fn terminal_frame(
     let media = gateway.open_found(&found).await?;
     Ok(typed(PPM, gateway.thumbnails().pictures.frame(&media, at_ms, FrameUse::Terminal).await?))
 }
+
+/// A list must not read from a tier, so a video that is in one gives its thumbnail.
+pub(crate) async fn listed_frame(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Params(FrameTime { at_ms }): Params<FrameTime>,
+) -> Reply {
+    let found = gateway.library().freshest().await.find_playable(&call.caller, &name)?;
+    if found.asset.tier().is_some() {
+        return Ok(typed("image/jpeg", jpeg_of(&gateway, &found, None).await?));
+    }
+
+    let media = gateway.open_found(&found).await?;
+    Ok(typed(
+        "image/jpeg",
+        gateway.thumbnails().pictures.frame(&media, at_ms, FrameUse::Page).await?,
+    ))
+}

@@ -126,8 +126,9 @@ impl Pictures {
         let make = self.of_fragments(media, &stream.track, recipe).map_ok(|[frame]| frame);
 
         match frame_use {
-            FrameUse::Terminal => {
-                self.once((stream.track.sha256, format!("{at_ms}.ppm")), Box::pin(make)).await
+            FrameUse::Terminal | FrameUse::Page => {
+                let name = format!("{frame_use:?} at {at_ms}");
+                self.once((stream.track.sha256, name), Box::pin(make)).await
             }
             // It is large, and asked for once.
             FrameUse::Still => make.await,

@@ -44,6 +44,8 @@ const ROUNDING_US: u64 = 500;
 pub enum FrameUse {
     /// Few pixels, as a PPM.
     Terminal,
+    /// As large as a thumbnail, as a JPEG.
+    Page,
     /// All pixels, as a PNG.
     Still,
 }
@@ -126,11 +128,12 @@ pub fn frame_at(stream: &Stream, at_us: u64, frame_use: FrameUse) -> Recipe<1> {
         deinterlace_filter(picture.width, picture.height),
         at_us.saturating_sub(key_us)
     );
-    let (side_max, format) = match frame_use {
-        FrameUse::Terminal => (TERMINAL_SIDE_MAX, PPM),
-        FrameUse::Still => (u32::MAX, PNG),
+    let (scale, format) = match frame_use {
+        FrameUse::Terminal => (scale_to_rgb(track, TERMINAL_SIDE_MAX), PPM),
+        FrameUse::Page => (scale(track, POSTER_SIDE_MAX), JPEG),
+        FrameUse::Still => (scale_to_rgb(track, u32::MAX), PNG),
     };
-    let output_args = [format!("-vf {select},{} {format}", scale_to_rgb(track, side_max))];
+    let output_args = [format!("-vf {select},{scale} {format}")];
     let bytes = start..end;
     Recipe { ranges: vec![bytes], input_args: "-f mp4", output_args }
 }

@@ -243,11 +243,20 @@ impl<'a> Cards<'a> {
         let (title, second_line) = self.texts_of(video);
         let has_picture = matches!(video.status(), VideoStatus::Ready | VideoStatus::Trashed);
 
+        // A moment without words was found by its picture.
+        let picture = match &video.best_moment {
+            _ if !has_picture => None,
+            Some(moment) if moment.excerpt.is_empty() => {
+                Some(urls::frame(self.call, &video.id, moment.start_ms))
+            }
+            _ => self.picture(&video.id, PictureRole::Still),
+        };
+
         Card {
             url,
             title,
             second_line,
-            picture: if has_picture { self.picture(&video.id, PictureRole::Still) } else { None },
+            picture,
             overlay: html! { span.corner { (state_of(video)) } (progress_in(video)) },
             is_watched: video.watched,
         }

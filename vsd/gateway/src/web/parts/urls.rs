@@ -162,6 +162,10 @@ pub(crate) fn thumbnail(call: &Call, id: &str) -> String {
     format!("{}/thumbnail.jpg", video_files(call, id))
 }
 
+pub(crate) fn frame(call: &Call, id: &str, at_ms: u64) -> String {
+    format!("{}/frame.jpg?at_ms={at_ms}", video_files(call, id))
+}
+
 pub(crate) fn picture(call: &Call, id: &str, role: PictureRole) -> String {
     with_query(&thumbnail(call, id), &[("picture", role.as_str())])
 }
