@@ -40,7 +40,7 @@ fn a_paused_video_steps_by_frames_and_the_still_is_that_frame() {
     assert_eq!(frame_in(tools, &name), 2);
 
     screen.press(&["S"]);
-    screen.shows(&["cannot save"]);
+    screen.shows(&["exists already"]);
 }
 
 #[test]

@@ -28,6 +28,8 @@ const HOME_SHELVES: [Shelf; 9] = [
 ];
 /// One list alone fills a screen of 50 lines.
 const HOME_ROWS_PER_SHELF: u32 = 45;
+/// Fewer would not fill one band of tiles.
+const GROUPED_ROWS_MIN: u64 = 4;
 const PREVIEW_ROWS: u32 = 24;
 const TYPING_PAUSE: Duration = Duration::from_millis(300);
 
@@ -96,11 +98,7 @@ fn rows_of(listed: v1::BrowseResponse, offset: usize) -> Rows {
 }
 
 async fn home(library: &Library) -> Result<Rows, Failure> {
-    let requests = HOME_SHELVES.map(|shelf| v1::BrowseRequest {
-        group_batches: true,
-        ..v1::BrowseRequest::of(shelf, "", HOME_ROWS_PER_SHELF)
-    });
-    let lists = try_join_all(requests.map(|request| library.browse(request))).await?;
+    let lists = try_join_all(HOME_SHELVES.map(|shelf| start_of(library, shelf))).await?;
 
     let mut sections = Vec::new();
     for (shelf, listed) in HOME_SHELVES.into_iter().zip(lists) {
@@ -119,6 +117,16 @@ async fn home(library: &Library) -> Result<Rows, Failure> {
         sections.push(Section { shelf: Shelf::Years, total: None, rows: Vec::new() });
     }
     Ok(Rows { start: 1, sections, ..Rows::default() })
+}
+
+/// Clips that were added together are one row, so that they do not bury the films. With few other rows, there is room for them.
+async fn start_of(library: &Library, shelf: Shelf) -> Result<v1::BrowseResponse, Failure> {
+    let request = v1::BrowseRequest::of(shelf, "", HOME_ROWS_PER_SHELF);
+    let grouped =
+        library.browse(v1::BrowseRequest { group_batches: true, ..request.clone() }).await?;
+
+    let is_sparse = grouped.total < GROUPED_ROWS_MIN && grouped.groups().next().is_some();
+    if is_sparse { library.browse(request).await } else { Ok(grouped) }
 }
 
 /// What cannot be loaded is left out, since the list itself reports a library that does not answer.

@@ -1,6 +1,10 @@
 //! Saves a frame as a picture. The gateway makes it, since a terminal usually plays a small rendition.
 
-use std::{fs::File, io::Write, time::Duration};
+use std::{
+    fs::File,
+    io::{ErrorKind, Write},
+    time::Duration,
+};
 
 use vs_client::connect::{FailoverClient, chunk::ChunkClient};
 use vs_core::{
@@ -28,6 +32,9 @@ pub(super) fn save(
         let text = match fetch(&cluster, video, position).await {
             Some(png) => match File::create_new(&name).and_then(|mut file| file.write_all(&png)) {
                 Ok(()) => format!("saved {name}"),
+                Err(error) if error.kind() == ErrorKind::AlreadyExists => {
+                    format!("{name} exists already")
+                }
                 Err(error) => format!("cannot save {name}: {error}"),
             },
             None => "cannot save a still: no gateway has made it; see `vsctl doctor`".to_owned(),

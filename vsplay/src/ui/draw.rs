@@ -23,6 +23,7 @@ use crate::playback::monitor::NodeFacts;
 
 /// Keys shown in the footer.
 const KEYS: &str = " space pause  ←→ seek  9 0 volume  s subtitles  tab panes  ? help  q quit";
+const PAUSED_KEYS: &str = " space play  , . frame  S still  ←→ seek  tab panes  ? help  q quit";
 /// The title is never shortened below this.
 const TITLE_COLUMNS_MIN: usize = 8;
 /// The context is shown only if this much of the title fits too.
@@ -172,6 +173,9 @@ fn summary(scene: &Scene, theme: Theme, columns: usize) -> Line<'static> {
 fn footer(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
     let left = match &scene.message {
         Some(message) => Line::styled(format!(" {message}"), theme.warn()),
+        None if scene.snapshot.state == PlaybackState::Paused => {
+            Line::styled(PAUSED_KEYS, theme.dim())
+        }
         None => Line::styled(KEYS, theme.dim()),
     };
 
