@@ -20,7 +20,7 @@ pub(crate) static VIDEOS: Schema = Schema {
     columns: &[
         Column::custom("id", "ID", show_id),
         Column::text("title", "TITLE").essential().elastic(),
-        Column::custom("status", "STATUS", show_status).essential(),
+        Column::custom("status", "STATUS", show_status).essential().on_screen_if(is_worth_a_status),
         Column::duration("duration_ms", "LENGTH").unless_empty(),
         Column::number("views", "VIEWS").minor().on_screen_if(|video| video["views"] != 0),
         Column::custom("scheme", "SCHEME", |video, _| scheme_text(video)).wide(),
@@ -39,6 +39,11 @@ pub(super) const RECORDED: Column =
     Column::custom("recorded_at", "RECORDED", show_recorded).wide().on_screen_if(is_dated_clip);
 pub(super) const FOLDER: Column =
     Column::text("folder", "FOLDER").elastic().only_on_screen_if(is_clip);
+
+/// A card of clips that are all ready needs the room for their dates and folders.
+fn is_worth_a_status(video: &Value) -> bool {
+    !is_clip(video) || video["status"] != "ready" || video["private"] == true
+}
 
 fn is_clip(video: &Value) -> bool {
     video["kind"] == VideoKind::Clip.as_str()

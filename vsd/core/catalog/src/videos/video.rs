@@ -100,14 +100,15 @@ impl Ages {
 /// What a search finds of how a video was recorded.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct FootageWords {
-    /// [Searchable words](vs_core::words). A rate is written as `30fps`, since a bare number may mean anything.
+    /// [Searchable words](vs_core::words). A rate is written as `30fps` and `29.97fps`, since a bare number may mean anything.
     pub(super) words: Box<str>,
     pub(super) timecode: Option<Box<str>>,
 }
 
 impl FootageWords {
     pub(super) fn of(Footage { camera, timecode, codec, fps_milli }: Footage<'_>) -> Self {
-        let rate = (fps_milli > 0).then(|| format!("{}fps", fps_milli.saturating_add(500) / 1_000));
+        let fps = f64::from(fps_milli) / 1e3;
+        let rate = (fps_milli > 0).then(|| format!("{fps:.0}fps {fps}fps"));
         let texts = Vec::from_iter([camera, codec, rate.as_deref()].into_iter().flatten());
         Self {
             words: searchable_words(&texts.join(" ")).into(),
