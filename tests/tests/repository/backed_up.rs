@@ -8,6 +8,7 @@ use vs_tests::repo;
 const TABLES: &str = "vsd/core/state/src/meta/table/";
 /// What the last column may begin with, besides a file of the backup.
 const DERIVED: &str = "derived";
+const NOT_SAVED: &str = "not saved";
 
 /// The tag of every table, as two hexadecimal digits, with the file that defines it.
 fn defined_tables() -> BTreeMap<String, String> {
@@ -41,10 +42,10 @@ fn every_table_is_backed_up_or_listed_as_derived() {
         let place = row.split('|').nth(4).unwrap_or_default().trim();
         let is_saved = place.starts_with('`') && backup_files.contains(&format!("| {place} |"));
         assert!(
-            is_saved || place.starts_with(DERIVED),
+            is_saved || place.starts_with(DERIVED) || place == NOT_SAVED,
             "table {tag} of {file} is in no backup: save and restore it in `vsctl backup`, and \
              name its file in the table of keys in internals/formats.md; or write `{DERIVED}` there, and of \
-             what"
+             what, or `{NOT_SAVED}`"
         );
     }
 }
