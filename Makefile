@@ -14,7 +14,7 @@
 #   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab, 50 lives of a library, 200 seeds
 #   make soak [MINUTES=60]      five nodes under load and kills: the share of requests that succeed, and whether anything keeps growing
 #   make browsers               Chromium, Firefox, WebKit, ffplay and mpv against the gateway: all real media, a 5 GB upload
-#   make deployment             the samples for nginx and Prometheus with those servers, which it installs
+#   make deployment             the samples for nginx, Caddy and Prometheus with those servers, and traces with otel-tui; it installs them
 #   make notifiers              notifiers against ntfy and an SMTP server, which it installs
 #   make brokers                sinks against RabbitMQ and a mock of Kafka, which it installs
 #   make opensearch             search against OpenSearch, which it installs
@@ -22,7 +22,7 @@
 #   make speech                 a transcript by whisper.cpp, which it installs with a model; needs espeak-ng
 #   make vision                 the search by picture with its real model, which it installs
 #   make import                 imports with yt-dlp, which it installs, from pages and feeds on loopback
-#   make apps                   Jellyfin's mpv shim and its libraries for Python and TypeScript, which it installs
+#   make apps                   Jellyfin's mpv shim and its libraries for Python and TypeScript, and GNOME's WebDAV client; it installs them
 #   make encoders               streams from OBS, GStreamer and a recent ffmpeg, which it installs
 #   make mixed                  a rolling upgrade from the previous release under playback, and the way back
 #   make check-config           config/deploy and config/monitoring, each with its own linter
@@ -178,6 +178,7 @@ long: test-build
 	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility:: --skip one_history_after \
 	  --skip disks::notifier_servers:: \
 	  --skip events::brokers:: --skip search:: --skip footage::model:: --skip s3:: --skip operations::nginx:: --skip operations::prometheus:: \
+	  --skip operations::caddy:: --skip operations::traces:: --skip browsing::gnome:: \
 	  --skip live::encoders:: --skip library::import:: --skip apps::clients:: --skip operations::soak::
 	@PATH=$$(.dev/servers.sh install ffmpeg)/bin:$$PATH && export PATH && \
 	  $(CARGO) $(BLACK_BOX) --include-ignored tracks::checks:: tracks::captions::
@@ -192,8 +193,8 @@ mixed: test-build
 	  $(CARGO) $(BLACK_BOX) --ignored compatibility::
 
 deployment: need-tests test-build
-	@.dev/servers.sh install nginx && .dev/servers.sh install prometheus
-	@$(CARGO) $(BLACK_BOX) --ignored operations::nginx:: operations::prometheus::
+	@for package in nginx caddy prometheus otel-tui; do .dev/servers.sh install $$package || exit 1; done
+	@$(CARGO) $(BLACK_BOX) --ignored operations::nginx:: operations::caddy:: operations::prometheus:: operations::traces::
 
 notifiers: test-build
 	@.dev/servers.sh install ntfy && .dev/servers.sh install aiosmtpd
@@ -228,8 +229,8 @@ import: test-build
 	@unshare --map-root-user --net sh -c 'ip link set lo up && $(CARGO) $(BLACK_BOX) --ignored library::import::'
 
 apps: need-tests test-build
-	@.dev/servers.sh install jellyfin-clients && .dev/servers.sh install mpv
-	@$(CARGO) $(BLACK_BOX) --ignored apps::clients::
+	@.dev/servers.sh install jellyfin-clients && .dev/servers.sh install mpv && .dev/need.sh gnome
+	@$(CARGO) $(BLACK_BOX) --ignored apps::clients:: browsing::gnome::
 
 encoders: test-build
 	@.dev/need.sh encoders && .dev/servers.sh install ffmpeg

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks build and test dependencies. Installs missing packages if permitted, otherwise prints the commands.
 # It never removes a package: apt refuses one that conflicts with what is installed.
-# With `lint`, `tests`, `browsers` or `encoders`, also what those need. Tests whose optional tool cannot be installed are skipped.
+# With `lint`, `tests`, `browsers`, `gnome` or `encoders`, also what those need. Tests whose optional tool cannot be installed are skipped.
 set -euo pipefail
 
 # Exits unless the version found is at least the one needed.
@@ -61,6 +61,11 @@ if [ "${1:-}" = browsers ]; then
   command -v firefox-esr >/dev/null || packages+=(firefox-esr)
   command -v WebKitWebDriver >/dev/null || packages+=(webkit2gtk-driver gstreamer1.0-libav gstreamer1.0-plugins-bad)
   command -v xvfb-run >/dev/null && command -v xauth >/dev/null || packages+=(xvfb xauth)
+fi
+if [ "${1:-}" = gnome ]; then
+  [ -x /usr/libexec/gvfsd-dav ] || packages+=(gvfs-backends)
+  command -v gio >/dev/null || packages+=(libglib2.0-bin)
+  command -v dbus-run-session >/dev/null || packages+=(dbus-daemon)
 fi
 if [ "${1:-}" = encoders ]; then
   command -v obs >/dev/null || packages+=(obs-studio obs-plugins libgl1-mesa-dri)

@@ -10,6 +10,7 @@
 #   servers.sh garage|minio|seaweedfs|rclone_serve DATA PORT      S3 on PORT, with its keys in DATA/credentials; takes PORT to PORT+7
 #   servers.sh ntfy|smtp DATA PORT     for smtp, see tests/outside/smtp.py
 #   servers.sh nginx DATA              with the site in DATA/site.conf, and DATA/rtmp.conf if there is one
+#   servers.sh caddy DATA              with the site in DATA/site, and its authority in DATA/caddy/pki
 #   servers.sh prometheus DATA PORT    with DATA/prometheus.yml
 #   servers.sh rclone PORT ARGUMENTS   with that server as the remote `s3:`
 #   servers.sh python ARGUMENTS        with the clients of RabbitMQ, Kafka and Standard Webhooks
@@ -176,6 +177,13 @@ run_rclone_serve() {
   exec "$(install_once rclone)/bin/rclone" --config /dev/null serve s3 --addr "127.0.0.1:$2" --auth-key "$s3_key_id,$s3_secret" "$1"
 }
 
+# It signs its own certificates, so it neither asks an ACME server nor changes what this machine trusts.
+run_caddy() {
+  printf '%s\n' '{' 'admin off' 'local_certs' 'skip_install_trust' 'auto_https disable_redirects' \
+    'default_bind 127.0.0.1' '}' 'import site' > "$1/Caddyfile"
+  XDG_DATA_HOME=$1 XDG_CONFIG_HOME=$1 exec "$(install_once caddy)/bin/caddy" run --config "$1/Caddyfile"
+}
+
 run_nginx() {
   local data=$1 prefix temporary
   prefix=$(install_once nginx)
@@ -217,6 +225,7 @@ case "${1:-}" in
   garage | minio | seaweedfs | rclone_serve) run_s3 "$@" ;;
   ntfy) exec "$(install_once ntfy)/bin/ntfy" serve --listen-http "127.0.0.1:$3" --visitor-request-limit-burst 100000 ;;
   smtp) exec "$(install_once aiosmtpd)/bin/python" "$(dirname "$0")/../tests/outside/smtp.py" "$2" "$3" ;;
+  caddy) run_caddy "$2" ;;
   nginx) run_nginx "$2" ;;
   prometheus) run_prometheus "$2" "$3" ;;
   rclone) run_rclone "${@:2}" ;;

@@ -6,6 +6,7 @@ mod family;
 mod file_managers;
 mod folder_access;
 mod folders;
+mod gnome;
 mod guesses;
 pub(crate) mod household;
 mod phones;

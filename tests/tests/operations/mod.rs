@@ -3,6 +3,7 @@
 mod background;
 mod backup;
 mod backup_accounts;
+mod caddy;
 mod demo;
 mod deployment;
 mod ephemeral;

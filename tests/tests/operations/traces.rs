@@ -1,5 +1,7 @@
 //! Traces, as a collector gets them.
 
+use std::net::TcpStream;
+
 use opentelemetry_proto::tonic::{
     collector::trace::v1::ExportTraceServiceRequest,
     common::v1::any_value::Value,
@@ -7,11 +9,16 @@ use opentelemetry_proto::tonic::{
 };
 use prost::Message;
 use vs_tests::{
-    Cluster, Tools, http,
+    Cluster, Node, Tools,
+    claim::free_ports,
+    http,
     line::{text, vsctl},
     media::{Clip, numbered},
+    program,
+    screen::Screen,
     secured::{Issued, Library},
-    wait::{poll_none_slowly, poll_slowly},
+    servers::script,
+    wait::{poll_none_slowly, poll_slowly, wait_for},
 };
 
 use crate::events::receiver::Receiver;
@@ -154,4 +161,24 @@ fn an_error_names_its_trace_and_no_trace_has_a_secret() {
     let sent: String = collector.accepted().into_iter().map(|request| request.body).collect();
     assert!(sent.contains(&format!("/videos/{id}/master.m3u8")));
     assert!(!sent.contains(link.path().trim_start_matches("/s/")));
+}
+
+/// otel-tui has the receiver of the OpenTelemetry Collector built in, and shows what that has accepted.
+#[test]
+#[ignore = "needs otel-tui; run by `make deployment`"]
+fn the_receiver_of_the_collector_accepts_our_spans() {
+    let port = free_ports(2);
+    let node =
+        Node::start(&[&format!("traces.url=http://127.0.0.1:{port}"), "traces.sample_percent=100"]);
+    let installed = program::run(&mut script(&["install", "otel-tui"])).ok().out();
+    let viewer = format!(
+        "{}/bin/otel-tui --disable-internal-metrics --host 127.0.0.1 --http {port} --grpc {}",
+        installed.trim(),
+        port + 1
+    );
+
+    let screen = Screen::open(node.tools(), 200, 60, &viewer);
+    wait_for("the receiver", || TcpStream::connect(("127.0.0.1", port)).ok());
+    vsctl(node.tools(), "ls").ok();
+    screen.shows(&["vsd", "/vs.v1.Meta/ListVideos"]);
 }
