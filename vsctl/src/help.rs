@@ -26,8 +26,8 @@ const GROUPS: [Group; 5] = [
     },
     Group {
         heading: "Cluster",
-        common: "status top doctor df du backup disk node cluster",
-        others: "job notify events logs sink settings search-index",
+        common: "status top doctor df backup disk node cluster",
+        others: "du job notify events logs sink settings search-index",
     },
     Group {
         heading: "Storage",

@@ -56,11 +56,7 @@ fn copies_are_grouped_under_the_best_and_later_uploads_follow() {
         json!([1, "Small", "scaled"]),
     ];
     assert_eq!(listed(tools), group);
-    vsctl(tools, "duplicates").ok().says(&[
-        "cut at 0:03",
-        "English subtitles, more pixels",
-        "1 group",
-    ]);
+    vsctl(tools, "duplicates").ok().says(&["cut at 0:03", "Part.en.srt", "more pixels", "1 group"]);
 
     // Bare ids get piped into `rm`, and the part has subtitles that would be lost.
     assert_eq!(vsctl(tools, "duplicates -q").ok().out().trim(), id_of(tools, "Small"));

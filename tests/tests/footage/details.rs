@@ -1,7 +1,7 @@
 //! The camera of a clip, and the space that folders take.
 
 use serde_json::{Value, json};
-use vs_tests::{Node, Tools, line::must, program, secured::Library};
+use vs_tests::{Node, Tools, line::must, screen::Screen, secured::Library};
 
 use super::clips::draw;
 use crate::{
@@ -29,8 +29,8 @@ fn clips_with_one_name_are_told_apart_by_their_cameras() {
     assert_eq!(titles(tools, &["--filter", "camera~sony"]), ["C0001"]);
     await_titles(tools, "sony", &["C0001"]);
 
-    let ls = format!("{} ls", program::path("vsctl").display());
-    program::run(&mut tools.terminal(&ls)).ok().says(&["RECORDED", "FOLDER"]);
+    let listed = Screen::open(tools, 80, 24, "vsctl ls").shows(&["RECORDED", "FOLDER", "exit 0"]);
+    assert!(!listed.contains("VIEWS") && !listed.contains("TAGS"), "{listed}");
 }
 
 #[test]

@@ -75,6 +75,10 @@ const LS_KEYS: &[&str] = &[
     "file_name",
     "sha256",
     "disk_copies",
+    "camera",
+    "codec",
+    "fps",
+    "timecode",
 ];
 const NODE_KEYS: &[&str] = &[
     "id",

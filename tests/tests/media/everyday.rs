@@ -131,7 +131,7 @@ fn each_generated_file_gives_its_expected_result() {
         .ok()
         .says(&["audio stream 1 is kept in the original only"]);
     tools.vsctl(&["show", "hdr.mov"]).ok().says(&["HDR (HLG)"]);
-    assert!(tools.vsctl(&["show", "many-tracks.mkv"]).ok().out().lines().count() < 35);
+    assert!(tools.vsctl(&["show", "many-tracks.mkv"]).ok().out().lines().count() < 37);
     node.assert_alive();
     node.await_clean();
 }

@@ -187,8 +187,8 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
         };
 
         let expected = "\
-ID        TITLE           STATUS  LENGTH     SIZE  RECORDED          FOLDER
-8f3c2a1e  Big Buck Bunny  ready    9m56s  1.3 GiB  2019-07-14 09:30  Wedding
+ID        TITLE           LENGTH     SIZE  RECORDED          FOLDER
+8f3c2a1e  Big Buck Bunny   9m56s  1.3 GiB  2019-07-14 09:30  Wedding
 ";
         assert_eq!(shown(Some(80)), expected);
         assert!(shown(None).starts_with(

@@ -34,7 +34,7 @@ async fn lists_are_filtered_sorted_and_paged() {
                     folder series season episode year private position_ms watched week_views \
                     kind edition extra_of recorded_on owner favourites favourite \
                     recorded_date recorded_precision recorded_source recorded_guess backed_up \
-                    file_name sha256 disk_copies";
+                    file_name sha256 disk_copies camera codec fps timecode";
     assert_eq!(keys.join(" "), contract);
 
     let sorted = fake
