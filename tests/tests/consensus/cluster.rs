@@ -417,6 +417,8 @@ fn only_a_leader_whose_port_is_closed_is_replaced_before_the_election_timeout() 
     cluster.thaw(frozen);
     assert!(!has_hurried(&cluster));
 
+    // A node hurries only for a leader that it knows.
+    cluster.await_voters();
     let killed = cluster.await_leader();
     cluster.kill_with_link(killed);
     assert_ne!(cluster.await_leader_among(&cluster.others(killed)), killed);
