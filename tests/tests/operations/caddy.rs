@@ -30,7 +30,7 @@ impl Caddy {
         server.start();
 
         let caddy = Self(server);
-        wait_for("the certificate", || (caddy.curl("/healthz", &[]).code == 0).then_some(()));
+        wait_for("the certificate", || (caddy.curl("/login", &[]).code == 0).then_some(()));
         caddy
     }
 
