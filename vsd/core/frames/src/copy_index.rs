@@ -56,10 +56,11 @@ impl CopyIndex {
         self.videos.push(Some((asset, frames)));
         self.places.insert(asset, place);
 
+        let has_removed_videos = self.places.len() < self.videos.len();
         for &Key { hash, frame } in keys {
             for quarter in quarters(hash) {
                 let bucket = self.buckets.entry(quarter).or_default();
-                if bucket.len() == BUCKET_KEYS_MAX {
+                if has_removed_videos && bucket.len() == BUCKET_KEYS_MAX {
                     bucket.retain(|entry| self.videos[entry.place as usize].is_some());
                 }
                 if bucket.len() < BUCKET_KEYS_MAX {
