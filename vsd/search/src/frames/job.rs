@@ -1,4 +1,4 @@
-//! The job that samples the frames of one video after another, newest first, and deletes what purged videos have left.
+//! The job that samples the frames of one video after another, newest first.
 //!
 //! It is not in the metadata's list of jobs, because those hold a lease on their video. What is left to do follows from the
 //! files, so it goes on after a restart.
@@ -6,13 +6,13 @@
 use std::time::{Duration, Instant};
 
 use futures::{FutureExt, StreamExt, channel::mpsc, future::try_join, stream};
-use nix::sys::statvfs::statvfs;
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::AssetId,
     sync::lock,
 };
+use vsd_base::system::free_bytes;
 use vsd_core_frames::{
     fingerprint::{FRAME_MS, FRAMES_MAX, Fingerprint},
     sampling::Sampling,
@@ -36,8 +36,6 @@ const IDLE_MAX: Duration = Duration::from_secs(30);
 const UPLOAD_IDLE_MS: u64 = 10_000;
 /// The metadata is on the same disk, and must not run out of room.
 const FREE_BYTES_MIN: u64 = 256 << 20;
-/// After this many pauses of the job without a query, the model and the vectors leave the memory. That is five minutes.
-const UNLOAD_AFTER_PAUSES: u32 = 60;
 /// What has failed for a passing reason is tried again after this many pauses.
 const RETRY_AFTER_PAUSES: u32 = 60;
 /// While others need the disks and the network, the job reads one chunk in this time.
@@ -79,7 +77,7 @@ impl FrameIndex {
         }
     }
 
-    async fn pause_after(&self, scan: Duration) {
+    pub(super) async fn pause_after(&self, scan: Duration) {
         let pause = (scan * IDLE_PER_SCAN).min(IDLE_MAX).max(self.meta.timing().encode_retry);
         self.meta.poller().sleep(pause).await;
     }
@@ -214,8 +212,8 @@ impl FrameIndex {
     }
 
     fn check_room(&self) -> Result<(), Failure> {
-        let disk = block_in_place(|| statvfs(&self.data_dir));
-        if disk.is_ok_and(|disk| disk.blocks_available() * disk.fragment_size() < FREE_BYTES_MIN) {
+        let free = block_in_place(|| free_bytes(&self.data_dir));
+        if free.is_some_and(|bytes| bytes < FREE_BYTES_MIN) {
             return Err(Failure::new(ErrorCode::NoSpace, "the disk of the data directory is full"));
         }
         Ok(())
@@ -246,41 +244,6 @@ impl FrameIndex {
         let (sender, frames) = mpsc::channel(0);
         let sampling = self.sampler.sample(track, chunks.boxed(), &samplings, sender);
         Ok(try_join(take_frames(frames, &samplings, vision), sampling).await?.0)
-    }
-
-    /// Deletes the files of purged videos, and unloads what no query has needed for a while. Every node does this, because
-    /// it may have been the keeper before.
-    pub(crate) async fn keep_tidying(&self) {
-        loop {
-            let began = Instant::now();
-            self.delete_purged().await;
-
-            let idle = UNLOAD_AFTER_PAUSES * self.meta.timing().encode_retry;
-            if lock(&self.searched_at).take_if(|at| at.elapsed() > idle).is_some() {
-                *self.queries.lock().await = None;
-                block_in_place(|| lock(&self.vectors).unload());
-            }
-            self.pause_after(began.elapsed()).await;
-        }
-    }
-
-    pub(crate) async fn delete_purged(&self) {
-        // The files are listed first, so that each is older than the catalog.
-        let mut purged = block_in_place(|| lock(&self.fingerprints).kept());
-        purged.extend(block_in_place(|| lock(&self.vectors).kept()));
-        if purged.is_empty() {
-            return;
-        }
-        let Ok((_, catalog)) = self.meta.catalog().await else { return };
-        purged.retain(|asset| catalog.asset(*asset).is_none());
-        drop(catalog);
-
-        block_in_place(|| {
-            for asset in purged {
-                lock(&self.fingerprints).remove(asset);
-                lock(&self.vectors).remove(asset);
-            }
-        });
     }
 }
 

@@ -11,4 +11,5 @@ mod job;
 #[cfg(test)]
 mod large;
 mod pictures;
+mod tidying;
 mod vectors;
