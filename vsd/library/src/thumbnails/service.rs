@@ -65,9 +65,7 @@ pub struct Thumbnails {
 pub fn source_of(found: &PlayableVideo) -> Result<&Track, Failure> {
     let asset = &found.asset;
     let uploaded = asset.picture(POSTER_TRACK).or(asset.picture(Artwork::Thumb.track_name()));
-    uploaded
-        .or(asset.tracks.iter().find(|track| track.kind == TrackKind::Video))
-        .ok_or_else(no_picture)
+    uploaded.or(asset.video_track()).ok_or_else(no_picture)
 }
 
 /// The uploaded picture that suits this role best, or else the video track to make one of.
@@ -75,8 +73,7 @@ pub fn source_for(found: &PlayableVideo, role: PictureRole) -> Result<&Track, Fa
     let asset = &found.asset;
     let names = role.track_names(found.video.naming().kind);
     let uploaded = names.into_iter().find_map(|name| asset.picture(name));
-    let frames = asset.tracks.iter().find(|track| track.kind == TrackKind::Video);
-    uploaded.or(frames).map_or_else(|| source_of(found), Ok)
+    uploaded.or(asset.video_track()).map_or_else(|| source_of(found), Ok)
 }
 
 /// Changes whenever the thumbnail of this source would.

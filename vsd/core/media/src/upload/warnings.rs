@@ -96,7 +96,7 @@ fn stream_warning(
 }
 
 fn spatial_warning(asset: &AssetRecord) -> Option<String> {
-    let init = &asset.tracks.iter().find(|track| track.kind == TrackKind::Video)?.init;
+    let init = &asset.video_track()?.init;
     let sphere = Projection::of_init(init).map(|it| format!("360-degree ({})", it.as_str()));
     let stereo = StereoLayout::of_init(init).map(|it| format!("3D ({})", it.as_str()));
 
