@@ -12,10 +12,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::{
-    outbox::Outbox,
-    transfer::{EngineEvent, EventSender},
-};
+use super::{outbox::Outbox, transfer::EventSender};
 
 const CUT_TIMEOUT: Duration = Duration::from_secs(3_600);
 /// How long the exit waits for a clip. The library goes on by itself once it has the call.
@@ -57,7 +54,7 @@ pub(super) fn make(
         ..Default::default()
     };
 
-    let at_exit = outbox.clone();
+    let announcer = outbox.clone();
     let cutting = tokio::spawn(async move {
         let options = CallOptions::without_node_timeout(CUT_TIMEOUT);
         let text =
@@ -65,9 +62,7 @@ pub(super) fn make(
                 Ok(answer) => outcome(&answer.value.downcast()),
                 Err(failure) => format!("cannot create the clip: {failure}"),
             };
-        if events.send(EngineEvent::Notice(text.clone())).await.is_err() {
-            at_exit.report_at_exit(&text);
-        }
+        announcer.announce(&events, &text).await;
     });
     outbox.send(async move { drop(tokio::time::timeout(EXIT_WAIT, cutting).await) });
 }

@@ -9,6 +9,8 @@ use std::{
 use tokio_util::task::TaskTracker;
 use vs_core::{sync::lock, text::sanitize};
 
+use super::transfer::{EngineEvent, EventSender};
+
 /// How long the exit waits for a node that does not answer.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -24,6 +26,13 @@ impl Outbox {
     /// Starts a call, and returns at once.
     pub(super) fn send(&self, call: impl Future<Output = ()> + Send + 'static) {
         self.calls.spawn(call);
+    }
+
+    /// Shows the outcome of a call on the dashboard, or at the exit if its playback has ended.
+    pub(super) async fn announce(&self, events: &EventSender, outcome: &str) {
+        if events.send(EngineEvent::Notice(outcome.to_owned())).await.is_err() {
+            self.report_at_exit(outcome);
+        }
     }
 
     /// Keeps a failure for [`Self::flush`] to print.

@@ -15,10 +15,10 @@ use vs_core::{
 use super::{
     gateway::{PICTURE_TIMEOUT, find_gateway},
     outbox::Outbox,
-    transfer::{EngineEvent, EventSender},
+    transfer::EventSender,
 };
 
-/// Returns at once. The outcome comes as a notice, and the exit waits for it.
+/// Returns at once. The outcome comes as a notice, and the exit waits for it as long as [`Outbox::flush`] does.
 pub(super) fn save(
     video: VideoId,
     position: Duration,
@@ -26,7 +26,7 @@ pub(super) fn save(
     outbox: &Outbox,
     events: EventSender,
 ) {
-    let at_exit = outbox.clone();
+    let announcer = outbox.clone();
     outbox.send(async move {
         let name = file_name(video, position);
         let text = match fetch(&cluster, video, position).await {
@@ -40,9 +40,7 @@ pub(super) fn save(
             None => "cannot save a still: no gateway has made it; see `vsctl doctor`".to_owned(),
         };
 
-        if events.send(EngineEvent::Notice(text.clone())).await.is_err() {
-            at_exit.report_at_exit(&text);
-        }
+        announcer.announce(&events, &text).await;
     });
 }
 
