@@ -267,11 +267,11 @@ async fn change(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply 
         }
 
         (Action::Tag, Some(tags)) => (adding(tags), back),
-        (Action::Trash, _) if back.starts_with(DUPLICATES_PAGE) => {
-            (Change::trash(selection.with_related == Some(true)), back)
+        (Action::Trash, _) => {
+            // Other lists may be gone with their last video, and the trash has the way back.
+            let next_page = if back.starts_with(DUPLICATES_PAGE) { back } else { TRASH_PAGE };
+            (Change::trash(selection.with_related == Some(true)), next_page)
         }
-        // The list may be gone with its last video, and the trash has the way back.
-        (Action::Trash, _) => (Change::trash(selection.with_related == Some(true)), TRASH_PAGE),
         (Action::Restore, _) => (Change::restore(selection.with_related != Some(false)), back),
         (Action::Purge, _) => (Change::Purge, back),
         (Action::Watched | Action::Unwatched | Action::Playlist | Action::Empty, _) => {
