@@ -108,14 +108,18 @@ impl SearchService {
     pub async fn run(self: Arc<Self>) {
         // Each blocks its task at times, so they must not share one.
         let mut tasks = JoinSet::new();
-        let [indexing, sampling] = [self.clone(), self.clone()];
+
+        let indexing = self.clone();
         tasks.spawn(async move {
             if let Some(indexer) = &indexing.indexer {
                 indexer.run().await;
             }
         });
+
+        let sampling = self.clone();
         tasks.spawn(async move { sampling.frames.keep_sampling().await });
         tasks.spawn(async move { self.frames.keep_tidying().await });
+
         tasks.join_all().await;
     }
 

@@ -62,20 +62,10 @@ impl TextPicker {
 
     fn differ(&self, a: &[u8], b: &[u8]) -> bool {
         let width = self.sampling.width as usize;
-        let mut changed_blocks = 0;
-        for (a, b) in a.chunks(width * BLOCK_SIDE).zip(b.chunks(width * BLOCK_SIDE)) {
-            let mut sums = vec![0; width.div_ceil(BLOCK_SIDE)];
-            for (a, b) in a.chunks(width).zip(b.chunks(width)) {
-                for (sum, (a, b)) in
-                    sums.iter_mut().zip(a.chunks(BLOCK_SIDE).zip(b.chunks(BLOCK_SIDE)))
-                {
-                    *sum +=
-                        a.iter().zip(b).map(|(a, b)| usize::from(a.abs_diff(*b))).sum::<usize>();
-                }
-            }
-            changed_blocks +=
-                sums.iter().filter(|sum| **sum >= BLOCK_CHANGE * BLOCK_SIDE.pow(2)).count();
-        }
+        let band_bytes = width * BLOCK_SIDE;
+
+        let bands = a.chunks(band_bytes).zip(b.chunks(band_bytes));
+        let changed_blocks: usize = bands.map(|(a, b)| changed_blocks_in_band(a, b, width)).sum();
         changed_blocks >= CHANGED_BLOCKS_MIN
     }
 
@@ -85,6 +75,20 @@ impl TextPicker {
         let Sampling { width, height, .. } = self.sampling;
         [format!("P5 {width} {height} 255\n").as_bytes(), frame].concat()
     }
+}
+
+/// Compares the same band of two frames. A band is as wide as the frame and one block high.
+fn changed_blocks_in_band(a: &[u8], b: &[u8], width: usize) -> usize {
+    let mut changes = vec![0; width.div_ceil(BLOCK_SIDE)];
+    for (row_a, row_b) in a.chunks(width).zip(b.chunks(width)) {
+        let blocks = row_a.chunks(BLOCK_SIDE).zip(row_b.chunks(BLOCK_SIDE));
+        for (change, (pixels_a, pixels_b)) in changes.iter_mut().zip(blocks) {
+            let pixels = pixels_a.iter().zip(pixels_b);
+            *change += pixels.map(|(a, b)| usize::from(a.abs_diff(*b))).sum::<usize>();
+        }
+    }
+
+    changes.iter().filter(|change| **change >= BLOCK_CHANGE * BLOCK_SIDE.pow(2)).count()
 }
 
 /// The lines of text in Tesseract's output `tsv`, without the words that it is not sure of.
