@@ -34,6 +34,10 @@ fn a_watched_folder_sends_whole_files_once_and_brings_nothing_back() {
         .write_all(second_half)
         .expect("the file can be changed");
     await_title("growing");
+
+    // A video is listed before the watcher has noted its file, which it has done once it sends the next one.
+    write_video(tools, "next.mp4");
+    await_title("next");
     watcher.kill();
     assert_eq!(tools.download("growing", &tools.home().join("back.mp4")), sha256(&growing));
 
@@ -49,7 +53,7 @@ fn a_watched_folder_sends_whole_files_once_and_brings_nothing_back() {
     let watcher = watch();
     await_title("z2");
     watcher.kill();
-    assert_eq!(titles(tools, &["--sort", "title"]), ["deleted", "growing", "z1", "z2"]);
+    assert_eq!(titles(tools, &["--sort", "title"]), ["deleted", "growing", "next", "z1", "z2"]);
     let has_subtitles = |name| tools.show(name)["tracks"].to_string().contains("subtitle");
     assert!(has_subtitles("growing"), "a file that comes after its video is added");
     assert!(!has_subtitles("z1"));
