@@ -19,6 +19,27 @@ async function chooseWidth(player, page, width) {
   await page.evaluate((width) => probe.until(() => video.videoWidth === width), width);
 }
 
+/**
+ * hls.js keeps only a few seconds of the old quality, whatever the speed. So the video crawls until a busy machine has
+ * loaded the new one, and then races on.
+ *
+ * @param {import('playwright-core').Page} page
+ * @param {number} width
+ */
+async function chooseWidthWhileRacing(page, width) {
+  await page.evaluate((width) => {
+    const speed = video.playbackRate;
+    video.playbackRate = 0.1;
+
+    let hasNewPiece = false;
+    video.hls.on(Hls.Events.FRAG_BUFFERED, (_, { frag }) => {
+      hasNewPiece ||= frag.type === 'main' && video.hls.levels[frag.level].width === width;
+    });
+    probe.until(() => hasNewPiece && probe.loadedTo() > video.currentTime + 15).then(() => (video.playbackRate = speed));
+  }, width);
+  await chooseWidth('hls.js', page, width);
+}
+
 scenario('a long film', { concurrency: 2 }, async (t) => {
   const seconds = IS_FULL ? 600 : 200;
   const seeks = IS_FULL
@@ -44,7 +65,9 @@ scenario('a long film', { concurrency: 2 }, async (t) => {
   await withBothPlayers(t, 'the quality changes without a gap', {}, (player) => watch(player, node, id, async (page) => {
     await page.evaluate(() => probe.until(() => probe.loadedTo() > 10).then(() => { probe.gaps = []; video.playbackRate = 3; }));
     const first = await page.evaluate(() => video.videoWidth);
-    for (const width of [first === 720 ? 640 : 720, first]) await chooseWidth(player, page, width);
+    for (const width of [first === 720 ? 640 : 720, first]) {
+      await (player === 'hls.js' ? chooseWidthWhileRacing(page, width) : chooseWidth(player, page, width));
+    }
     assert.deepEqual(await page.evaluate(() => [probe.gaps, video.played.length]), [[], 1]);
   }));
 
