@@ -74,6 +74,20 @@ fn copies_are_grouped_under_the_best_and_later_uploads_follow() {
 }
 
 #[test]
+fn a_copy_in_another_container_is_remuxed_although_its_times_are_shifted_and_rounded() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let silent = record(tools, "Silent.mp4", 1);
+    let ntsc = ["-i", &silent, "-f", "lavfi", "-i", "sine=d=12", "-vf", "framerate=30000/1001"];
+    let camera = make(tools, "Camera.mp4", &ntsc).display().to_string();
+    let _ = tools.upload(Path::new(&camera), &[]);
+    let _ = tools.upload(&make(tools, "Remuxed.mkv", &["-i", &camera, "-c", "copy"]), &[]);
+
+    let relations = Vec::from_iter(listed(tools).into_iter().map(|row| row[2].clone()));
+    assert!(relations.contains(&json!("remuxed")), "{relations:?}");
+}
+
+#[test]
 fn a_group_has_only_what_the_caller_sees() {
     let library = Library::start(&[]);
     let admin = library.admin();

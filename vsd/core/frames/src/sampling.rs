@@ -56,16 +56,17 @@ impl Sampling {
     #[must_use]
     pub fn filters(self, tone_map: Option<&str>) -> String {
         // A moment has the time at which a player shows it, whereas a fingerprint begins with the first frame.
-        let (start, scaler, format) = match self.purpose {
-            Purpose::Fingerprint => ("", "area", "gray"),
-            Purpose::Model => (":start_time=0", "bicubic", "rgb24"),
-            Purpose::Text => (":start_time=0", "bicubic", "gray"),
+        // Its times are also rounded as in Matroska, so that a remuxed copy gives the same frames.
+        let (times, scaler, format) = match self.purpose {
+            Purpose::Fingerprint => (Some("setpts=PTS-STARTPTS,settb=1/1000"), "area", "gray"),
+            Purpose::Model => (None, "bicubic", "rgb24"),
+            Purpose::Text => (None, "bicubic", "gray"),
         };
 
-        let rate = format!("fps=1000/{}:eof_action=pass{start}", self.interval_ms());
+        let rate = format!("fps=1000/{}:eof_action=pass:start_time=0", self.interval_ms());
         let scale = format!("scale={}:{}:flags={scaler}", self.width, self.height);
         let format = format!("format={format}");
-        let filters = [Some(&*rate), Some(&scale), tone_map, Some(&format)];
+        let filters = [times, Some(&rate), Some(&scale), tone_map, Some(&format)];
         Vec::from_iter(filters.into_iter().flatten()).join(",")
     }
 }
