@@ -40,15 +40,15 @@ pub(crate) struct DuplicatesArgs {
 /// Runs `vsctl duplicates`.
 pub(crate) async fn run(args: DuplicatesArgs, app: &App) -> anyhow::Result<Exit> {
     DUPLICATES.check(&app.style)?;
-    let mut found = fetch_page(0, 1, app).await?;
+    let mut found = fetch_all(app).await?;
     if !found.is_fingerprinting {
         found.is_fingerprinting = start(app).await?;
     }
-    if args.wait && found.is_fingerprinting {
+    if args.wait && found.is_fingerprinting && found.pending > 0 {
         wait(found.pending, app).await?;
+        found = fetch_all(app).await?;
     }
 
-    let found = fetch_all(app).await?;
     let mut rows = Vec::new();
     for (number, group) in (1..).zip(&found.groups) {
         let listed = group.videos.iter().filter(|copy| is_listed(copy, app));

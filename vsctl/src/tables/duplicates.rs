@@ -32,13 +32,13 @@ pub(crate) static DUPLICATES: Schema = Schema {
     id: "id",
     keys: keys::<DuplicateRow>,
     columns: &[
-        Column::number("group", "GROUP"),
+        Column::number("group", "GROUP").essential(),
         Column::custom("id", "ID", show_id).essential(),
         Column::text("title", "TITLE").essential().elastic(),
         Column::custom("relation", "IS", show_relation).essential(),
         Column::duration("duration_ms", "LENGTH").minor(),
         Column::custom("height", "PICTURE", show_picture).minor(),
-        Column::custom("freed_bytes", "FREES", show_freed).right(),
+        Column::custom("freed_bytes", "FREES", show_freed).right().essential(),
         Column::text("folder", "FOLDER").minor().elastic().unless_empty(),
         Column::text("owner", "OWNER").wide(),
         Column::custom("only_here", "ONLY HERE", show_only_here)

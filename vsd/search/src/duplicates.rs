@@ -116,10 +116,14 @@ impl SearchService {
         caller: &Caller,
         members: &[Member],
     ) -> Result<v1::DuplicateGroup, Failure> {
+        let members = &members[..members.len().min(GROUP_VIDEOS_MAX)];
+        let ids = Vec::from_iter(members.iter().map(|member| member.video));
+        let mut shown = self.library.describe_shown(caller, &ids)?.into_iter().peekable();
+
         let mut inventories = Vec::new();
-        for member in members.iter().take(GROUP_VIDEOS_MAX) {
-            let shown = self.library.describe_shown(caller, &[member.video])?.pop();
-            match shown.zip(view.video(member.video)?) {
+        for member in members {
+            let video = shown.next_if(|video| video.id == member.video.to_string());
+            match video.zip(view.video(member.video)?) {
                 Some((video, record)) => {
                     inventories.push((member, Inventory::take(view, caller, &record, video)?));
                 }
