@@ -1,7 +1,12 @@
 //! The words on the screen, read by the real Tesseract.
 
+use std::path::PathBuf;
+
 use serde_json::json;
-use vs_tests::{Node, Tools, http, line::must};
+use vs_tests::{
+    Node, Tools, http,
+    line::{must, vsctl},
+};
 
 use super::clips::draw;
 use crate::{
@@ -10,7 +15,7 @@ use crate::{
 };
 
 /// Draws one slide for each text, each for four seconds.
-fn write_talk(tools: &Tools, name: &str, slides: &[&str]) {
+fn write_talk(tools: &Tools, name: &str, slides: &[&str]) -> PathBuf {
     let slide = |(nth, text)| {
         let shown = format!("enable='between(t,{0},{0}+3.99)'", 4 * nth);
         format!(",drawtext=text='{text}':x=40:y=120:fontsize=44:{shown}")
@@ -21,7 +26,7 @@ fn write_talk(tools: &Tools, name: &str, slides: &[&str]) {
         name,
         &format!("color=white:s=640x360:r=5:d={}{texts}", 4 * slides.len()),
         &["-g", "5"],
-    );
+    )
 }
 
 #[test]
@@ -42,13 +47,13 @@ fn a_slide_is_found_at_its_moment_when_asked_and_for_new_videos() {
     let playlist = http::get(node.addr(), &path).expect("it answers").text();
     assert!(playlist.contains("DEFAULT=NO,AUTOSELECT=NO"), "{playlist}");
 
-    tools.configure(&[("screen_text.auto", "on")]);
-    write_talk(tools, "New.mp4", &["Laplace transforms"]);
-    upload(tools, &[]);
-    await_titles(tools, "laplace", &["New"]);
-
-    must(tools, "clip Old --to 7 --replace --yes");
+    let advice = format!("vsctl track add {:.8} screen-text", id_of(tools, "Old"));
+    vsctl(tools, "clip Old --to 7 --replace --yes").ok().says(&[&advice]);
     await_titles(tools, "password", &[]);
+
+    tools.configure(&[("screen_text.auto", "on")]);
+    let _ = tools.upload(&write_talk(tools, "New.mp4", &["Laplace transforms"]), &[]);
+    await_titles(tools, "laplace", &["New"]);
 }
 
 #[test]

@@ -155,6 +155,7 @@ impl Clipper {
         let result = if request.replace {
             clip.uncut = self.take_place_of(call, uncut, new).await?.to_string();
             clip.warnings.extend(self.notice_of_hidden_tracks(uncut.video.id)?);
+            clip.warnings.extend(self.notice_of_screen_text(uncut.video.id, &uncut.asset)?);
             uncut.video.id
         } else {
             update_ages_for_new(self.uploader.meta(), new).await;

@@ -8,7 +8,7 @@ use vs_core::{
     id::VideoId,
     limit::TITLE_CHARS_MAX,
     manifest::{Track, TrackKind},
-    media::{details::TrackFlag, kept_range::KeptRange},
+    media::{details::TrackFlag, kept_range::KeptRange, screen_text::SCREEN_TEXT},
     text::counted,
 };
 use vs_library::{
@@ -21,7 +21,7 @@ use vsd_core_state::{
     meta::{
         Command, ContentReplacement, LibraryCommand, View,
         table::{
-            AssetRecord, Grant, Reason, Rejection, TokenRecord, VideoRecord,
+            AssetRecord, Grant, Reason, Rejection, SettingName, TokenRecord, VideoRecord,
             age_rating::MinimumAge,
             receipts::{Receipt, Received},
             track_owners::HiddenTracks,
@@ -141,6 +141,7 @@ impl Clipper {
         let mut notices = self.carry_tracks_over(call, &video, &source).await?;
         let former = self.commit(call, new).await?;
         notices.extend(self.notice_of_hidden_tracks(video.id)?);
+        notices.extend(self.notice_of_screen_text(video.id, &asset_of(&view, &video)?)?);
         self.answer(&call.caller, video.id, Some(former), notices).await
     }
 
@@ -217,6 +218,22 @@ impl Clipper {
                 names[0]
             )
         }))
+    }
+
+    /// Says that the words on the screen of the `former` content are no longer found, unless they are read again anyway.
+    pub(super) fn notice_of_screen_text(
+        &self,
+        id: VideoId,
+        former: &AssetRecord,
+    ) -> Result<Option<String>, Failure> {
+        let state = self.uploader.meta().local();
+        let is_automatic = state.view().setting(SettingName::ScreenTextAuto)? == 1;
+        if is_automatic || former.track(SCREEN_TEXT).is_none() {
+            return Ok(None);
+        }
+
+        let command = format!("vsctl track add {} {SCREEN_TEXT}", id.short());
+        Ok(Some(format!("did not keep the screen text; read it again with `{command}`")))
     }
 
     /// Returns the id of the former content.
