@@ -18,7 +18,7 @@ use super::{
     transfer::EventSender,
 };
 
-/// Returns at once. The outcome comes as a notice, and the exit waits for it as long as [`Outbox::flush`] does.
+/// Returns at once. The outcome comes as a notice, and the exit waits for it.
 pub(super) fn save(
     video: VideoId,
     position: Duration,
@@ -27,7 +27,7 @@ pub(super) fn save(
     events: EventSender,
 ) {
     let announcer = outbox.clone();
-    outbox.send(async move {
+    outbox.send_slow(async move {
         let name = file_name(video, position);
         let text = match fetch(&cluster, video, position).await {
             Some(png) => match File::create_new(&name).and_then(|mut file| file.write_all(&png)) {
