@@ -54,10 +54,11 @@ fn the_gateway_has_the_frame_of_any_millisecond() {
     for (at_ms, frame) in
         [(0, 0), (19, 0), (20, 1), (599, 29), (600, 30), (10_980, 49), (u64::MAX, 49)]
     {
-        let answer = http::get(node.addr(), &format!("/videos/{id}/frame.png?at_ms={at_ms}"));
-        fs::write(tools.home().join("frame.png"), answer.expect("it answers").body)
-            .expect("written");
-        assert_eq!(frame_in(tools, "frame.png"), frame, "at {at_ms} ms");
+        for file in ["frame.png", "frame.jpg"] {
+            let answer = http::get(node.addr(), &format!("/videos/{id}/{file}?at_ms={at_ms}"));
+            fs::write(tools.home().join(file), answer.expect("it answers").body).expect("written");
+            assert_eq!(frame_in(tools, file), frame, "{file} at {at_ms} ms");
+        }
     }
 }
 
