@@ -31,6 +31,11 @@ pub(super) const ADDRESSES: &str = "addresses of the stored clusters";
 
 const OLDEST: &str = "cf8cab9";
 
+/// The figures of a video that fall when it shrinks.
+const SPACE_KEYS: &[&str] = &["logical_bytes", "physical_bytes", "redundancy"];
+/// The figures of a video that depend on the day on which the test runs.
+const AGEING_KEYS: &[&str] = &["week_views"];
+
 pub(super) fn fixture(name: &str) -> PathBuf {
     repo::root().join("tests/fixtures").join(name)
 }
@@ -132,11 +137,10 @@ fn with_keys_of(shown: &Value, expected: &Value) -> Value {
     }
 }
 
-/// A video without the figures that fall when it shrinks.
-fn without_space(shown: &Value) -> Value {
+fn without_keys(shown: &Value, keys: &[&str]) -> Value {
     let mut video = shown.as_object().expect("a video is an object").clone();
-    for key in ["logical_bytes", "physical_bytes", "redundancy"] {
-        video.remove(key);
+    for key in keys {
+        video.remove(*key);
     }
     Value::Object(video)
 }
@@ -155,8 +159,9 @@ pub(super) fn assert_shows(tools: &Tools, expected: &Value) {
         for shown in videos.iter().map(|video| &video["shown"]) {
             let now = tools.show(text(&shown["id"]));
             let has_shrunk = is_derived(&now) && !is_derived(shown);
-            let shown = if has_shrunk { &without_space(shown) } else { shown };
-            assert_eq!(with_keys_of(&now, shown), *shown);
+            let shown = without_keys(shown, if has_shrunk { SPACE_KEYS } else { &[] });
+            let shown = without_keys(&shown, AGEING_KEYS);
+            assert_eq!(with_keys_of(&now, &shown), shown);
         }
     }
     for setting in items(&expected["settings"]) {
