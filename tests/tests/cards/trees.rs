@@ -9,6 +9,7 @@ use vs_tests::{
     files_below,
     line::{must, text, vsctl},
     random::Rng,
+    repo,
 };
 
 use super::layouts::{assert_same_tree, set_date, write_file};
@@ -71,6 +72,18 @@ fn a_random_tree_comes_back_from_everywhere() {
     assert_comes_back(tools, "backup restore saved");
     assert_comes_back(tools, "upload -r exported");
     assert_comes_back(tools, "upload -r extracted");
+}
+
+#[test]
+fn a_tree_comes_back_from_the_backup_and_the_export_of_an_earlier_build() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let archive = repo::root().join("tests/fixtures/kept-files-v26.tar.gz");
+    tools.shell(&format!("tar -xzf {}", archive.display())).ok();
+
+    must(tools, "backup verify backup");
+    assert_comes_back(tools, "backup restore backup");
+    assert_comes_back(tools, "upload -r export");
 }
 
 #[test]
