@@ -1,8 +1,8 @@
 """Counts the moments that `vsctl search --seen` finds, and those that its model finds from thumbnails alone.
 
-    python3 measure_seen.py MEDIA http://127.0.0.1:7070
+    python3 measure_seen.py QUERIES.tsv MEDIA http://127.0.0.1:7070
 
-It uploads the clips of seen-queries.tsv to an empty library without accounts. vsctl, vsd-vision and ffmpeg must be in PATH.
+It uploads the clips of the queries to an empty library without accounts. vsctl, vsd-vision and ffmpeg must be in PATH.
 """
 
 import array
@@ -32,9 +32,9 @@ class Query:
         return any(start - EARLY_SECONDS <= seconds <= end for start, end in self.spans)
 
 
-def read_queries() -> list[Query]:
+def read_queries(path: str) -> list[Query]:
     queries = []
-    for line in Path(__file__).with_name("seen-queries.tsv").read_text().splitlines():
+    for line in Path(path).read_text().splitlines():
         if not line.startswith("#"):
             text, file, spans = line.split("\t") if "\t" in line else (line, None, "")
             queries.append(Query(text, file, [tuple(map(float, span.split("-"))) for span in spans.split()]))
@@ -64,12 +64,17 @@ def thumbnail(gateway: str, video: str) -> bytes:
     return run("ffmpeg", "-i", "-", "-s", "224x224", "-pix_fmt", "rgb24", "-f", "rawvideo", "-", given=jpeg).stdout
 
 
+def thumbnail_seconds(video: str) -> float:
+    length_ms = json.loads(run("vsctl", "show", "-o", "json", video).stdout)["duration_ms"]
+    return min(THUMBNAIL_SECONDS, length_ms / 1000)
+
+
 def cosine(a: array.array, b: array.array) -> float:
     return sum(x * y for x, y in zip(a, b, strict=True)) / math.hypot(*a) / math.hypot(*b)
 
 
-def main(media: str, gateway: str) -> None:
-    queries = read_queries()
+def main(queries_path: str, media: str, gateway: str) -> None:
+    queries = read_queries(queries_path)
     shown = [query for query in queries if query.file]
     files = sorted({query.file for query in shown})
     ids = {file: run("vsctl", "upload", "-q", f"{media}/{file}").stdout.decode().strip() for file in files}
@@ -90,7 +95,7 @@ def main(media: str, gateway: str) -> None:
         ranked = sorted(zip((-cosine(text, picture) for picture in pictures), files, strict=True))
         if query.file in [file for _, file in ranked[:FIRST_RESULTS]]:
             right_videos.append(query)
-    right_moments = [query for query in right_videos if query.is_at(THUMBNAIL_SECONDS)]
+    right_moments = [query for query in right_videos if query.is_at(thumbnail_seconds(ids[query.file]))]
 
     print(f"--seen finds {found} of {len(shown)} moments in {len(files)} clips")
     print(f"thumbnails find {len(right_moments)} moments, and the right clip for {len(right_videos)}")
