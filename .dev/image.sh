@@ -3,6 +3,7 @@
 #
 #   --check  only checks the engine and the base image, so that a problem shows before the programs are compiled
 #   ENGINE   docker or podman, with any options; by default whichever is installed
+#   PROGRAMS a folder with another build of the programs
 #   BASE     an image of Debian; by default Debian 12, or Debian 13 if this machine has a newer glibc than Debian 12
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -48,7 +49,7 @@ check_base() {
 }
 
 build_image() {
-  local programs=${CARGO_TARGET_DIR:-target}/release image
+  local programs=${PROGRAMS:-${CARGO_TARGET_DIR:-target}/release} image
   image=v-stack:$(cargo pkgid vsd | sed 's/.*[#@]//')
 
   context=$(mktemp -d)

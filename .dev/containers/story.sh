@@ -3,6 +3,8 @@
 # deletes the volumes of a real library.
 set -Eeuo pipefail
 repo=$(cd "$(dirname "$0")/../.." && pwd)
+# shellcheck source=.dev/containers/wait.sh
+. "$repo/.dev/containers/wait.sh"
 docker_compose=$("$repo/.dev/servers.sh" install docker-compose)/bin/docker-compose
 PATH=$(cd "$repo" && realpath "${CARGO_TARGET_DIR:-target}")/release:$PATH
 address=$(hostname -I | cut -d ' ' -f 1)
@@ -26,18 +28,6 @@ finish() {
 }
 trap finish EXIT
 trap 'echo "failed: $BASH_COMMAND" >&2' ERR
-
-# Repeats a command until it succeeds, for five minutes at most.
-await() {
-  local end=$((SECONDS + 300))
-  until "$@" > /dev/null 2>&1; do
-    [ $SECONDS -lt $end ] || { echo "waited in vain for: $*" >&2; return 1; }
-    sleep 1
-  done
-}
-
-# Whether a command prints this pattern.
-prints() { "${@:2}" | grep -E "$1" > /dev/null; }
 
 make_clip() { ffmpeg -nostdin -v error -f lavfi -i testsrc2=d="$2" -f lavfi -i sine=d="$2" -pix_fmt yuv420p -g 25 "$1"; }
 
