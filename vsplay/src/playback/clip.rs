@@ -12,7 +12,10 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::{outbox::Outbox, transfer::EventSender};
+use super::{
+    outbox::Outbox,
+    transfer::{EventSender, announce},
+};
 
 const CUT_TIMEOUT: Duration = Duration::from_secs(3_600);
 /// How long the exit waits for a clip. The library goes on by itself once it has the call.
@@ -54,7 +57,7 @@ pub(super) fn make(
         ..Default::default()
     };
 
-    let announcer = outbox.clone();
+    let at_exit = outbox.clone();
     let cutting = tokio::spawn(async move {
         let options = CallOptions::without_node_timeout(CUT_TIMEOUT);
         let text =
@@ -62,7 +65,7 @@ pub(super) fn make(
                 Ok(answer) => outcome(&answer.value.downcast()),
                 Err(failure) => format!("cannot create the clip: {failure}"),
             };
-        announcer.announce(&events, &text).await;
+        announce(&text, &events, &at_exit).await;
     });
     outbox.send(async move { drop(tokio::time::timeout(EXIT_WAIT, cutting).await) });
 }

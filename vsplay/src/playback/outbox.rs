@@ -9,8 +9,6 @@ use std::{
 use tokio_util::task::TaskTracker;
 use vs_core::{sync::lock, text::sanitize};
 
-use super::transfer::{EngineEvent, EventSender};
-
 /// How long the exit waits for a node that does not answer.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -33,13 +31,6 @@ impl Outbox {
     /// Starts a call that a healthy node may need long for. The exit waits for its end, so it must have a timeout.
     pub(super) fn send_slow(&self, call: impl Future<Output = ()> + Send + 'static) {
         self.slow_calls.spawn(call);
-    }
-
-    /// Shows the outcome of a call on the dashboard, or at the exit if its playback has ended.
-    pub(super) async fn announce(&self, events: &EventSender, outcome: &str) {
-        if events.send(EngineEvent::Notice(outcome.to_owned())).await.is_err() {
-            self.report_at_exit(outcome);
-        }
     }
 
     /// Keeps a failure for [`Self::flush`] to print.

@@ -15,7 +15,7 @@ use vs_core::{
 use super::{
     gateway::{PICTURE_TIMEOUT, find_gateway},
     outbox::Outbox,
-    transfer::EventSender,
+    transfer::{EventSender, announce},
 };
 
 /// Returns at once. The outcome comes as a notice, and the exit waits for it.
@@ -26,7 +26,7 @@ pub(super) fn save(
     outbox: &Outbox,
     events: EventSender,
 ) {
-    let announcer = outbox.clone();
+    let at_exit = outbox.clone();
     outbox.send_slow(async move {
         let name = file_name(video, position);
         let text = match fetch(&cluster, video, position).await {
@@ -40,7 +40,7 @@ pub(super) fn save(
             None => "cannot save a still: no gateway has made it; see `vsctl doctor`".to_owned(),
         };
 
-        announcer.announce(&events, &text).await;
+        announce(&text, &events, &at_exit).await;
     });
 }
 

@@ -257,3 +257,10 @@ pub(crate) enum WriteError {
     Closed,
     Failed(Failure),
 }
+
+/// Shows the outcome of a call on the dashboard, or at the exit if its playback has ended.
+pub(super) async fn announce(outcome: &str, events: &EventSender, outbox: &Outbox) {
+    if events.send(EngineEvent::Notice(outcome.to_owned())).await.is_err() {
+        outbox.report_at_exit(outcome);
+    }
+}
