@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # Installs and runs the outside programs that tests and benchmarks need.
-# They come from conda-forge, Debian, PyPI, npm and Hugging Face, are kept in ~/.cache/v-stack/servers, and listen on loopback only.
+# They come from conda-forge, Debian, PyPI, npm, crates.io and Hugging Face, are kept in ~/.cache/v-stack/servers,
+# and listen on loopback only.
 #
 #   servers.sh install PACKAGE         one of conda-forge, or nginx, pulseaudio, ruff, whisper-model, yt-dlp,
-#                                      aiosmtpd, jellyfin-clients or python; prints the folder
+#                                      aiosmtpd, jellyfin-clients, python, tansu or containerd; prints the folder
 #   servers.sh rabbitmq DATA PORT      takes PORT to PORT+3; TLS is on PORT+3 if DATA has server.pem and server.key
 #   servers.sh kafka DATA              the mock cluster of librdkafka, which writes its port to DATA/port
+#   servers.sh tansu DATA PORT         a Kafka broker; if DATA has server.pem and server.key, it demands SASL, and TLS on PORT+1
 #   servers.sh opensearch DATA PORT    takes PORT and PORT+1
 #   servers.sh garage|minio|seaweedfs|rclone_serve DATA PORT      S3 on PORT, with its keys in DATA/credentials; takes PORT to PORT+7
 #   servers.sh ntfy|smtp DATA PORT     for smtp, see tests/outside/smtp.py
@@ -63,8 +65,15 @@ install_once() {
     elif [ "$1" = nginx ]; then
       # That of conda-forge has no auth_request.
       unpack_debian_packages "$prefix" nginx libnginx-mod-stream
+    elif [ "$1" = containerd ]; then
+      # Installing it would start a service, and conflict with Docker's.
+      unpack_debian_packages "$prefix" containerd crun libyajl2 containernetworking-plugins
     elif [ "$1" = pulseaudio ]; then
       unpack_pulseaudio "$prefix"
+    elif [ "$1" = tansu ]; then
+      # An optimised build would take three times as long.
+      (cd / && env -u RUSTC_WRAPPER -u CARGO_TARGET_DIR CARGO_PROFILE_DEV_DEBUG=false \
+        cargo install --quiet --locked --debug --root "$prefix" --features libsql tansu@0.6.0)
     elif [ "$1" = ruff ]; then
       python3 -m venv "$prefix" && "$prefix/bin/pip" install --quiet --disable-pip-version-check 'ruff~=0.15.0'
     elif command -v micromamba > /dev/null; then
@@ -99,6 +108,23 @@ run_rabbitmq() {
   export RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="+sbwt none +sbwtdcpu none +sbwtdio none"
   epmd &
   exec rabbitmq-server
+}
+
+# Tansu 0.6 takes a certificate but does not use it, so nginx has the TLS.
+run_tansu() {
+  local data=$1 port=$2 advertised_port=$2 options=()
+  if [ -e "$data/server.pem" ]; then
+    advertised_port=$((port + 1))
+    options=(--authentication)
+    touch "$data/site.conf"
+    echo "stream { server { listen 127.0.0.1:$advertised_port ssl; proxy_pass 127.0.0.1:$port;
+      ssl_certificate $data/server.pem; ssl_certificate_key $data/server.key; } }" > "$data/rtmp.conf"
+    run_nginx "$data" &
+  fi
+
+  cd "$data"
+  exec "$(install_once tansu)/bin/tansu" broker --silent --storage-engine sqlite://tansu.db "${options[@]}" \
+    --listener-url "tcp://127.0.0.1:$port" --advertised-listener-url "tcp://127.0.0.1:$advertised_port"
 }
 
 run_opensearch() {
@@ -221,6 +247,7 @@ case "${1:-}" in
   install) install_once "$2" ;;
   rabbitmq) run_rabbitmq "$2" "$3" ;;
   kafka) exec "$(install_once python)/bin/python" "$(dirname "$0")/../tests/outside/brokers.py" run-kafka "$2" ;;
+  tansu) run_tansu "$2" "$3" ;;
   opensearch) run_opensearch "$2" "$3" ;;
   garage | minio | seaweedfs | rclone_serve) run_s3 "$@" ;;
   ntfy) exec "$(install_once ntfy)/bin/ntfy" serve --listen-http "127.0.0.1:$3" --visitor-request-limit-burst 100000 ;;

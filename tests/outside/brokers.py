@@ -1,6 +1,7 @@
 """The other side of sinks, with clients that share no code with V-Stack.
 
     brokers.py run-kafka DATA           runs librdkafka's mock cluster
+    brokers.py set-up-kafka PORT        creates the topic, and the user vstack with the password right
     brokers.py read-kafka PORT          prints every event of the topic, one on a line
     brokers.py bind PORT QUEUE KEY      declares a durable queue in RabbitMQ
     brokers.py read-queue PORT QUEUE    prints its events
@@ -12,7 +13,7 @@ import sys
 from pathlib import Path
 
 import pika
-from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Producer, TopicPartition
+from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Producer, TopicPartition, admin
 from standardwebhooks import Webhook
 
 NAME = "vstack.events"
@@ -27,6 +28,15 @@ def run_kafka(data):
         owner.poll(1)
 
 
+def set_up_kafka(port: str) -> None:
+    client = admin.AdminClient({"bootstrap.servers": f"127.0.0.1:{port}"})
+    client.create_topics([admin.NewTopic(NAME, num_partitions=3, replication_factor=1)])[NAME].result()
+
+    for mechanism in (admin.ScramMechanism.SCRAM_SHA_256, admin.ScramMechanism.SCRAM_SHA_512):
+        credential = admin.UserScramCredentialUpsertion("vstack", admin.ScramCredentialInfo(mechanism, 4096), b"right")
+        client.alter_user_scram_credentials([credential])["vstack"].result()
+
+
 def read_kafka(port):
     settings = {"group.id": "test", "enable.partition.eof": True, "check.crcs": True}
     consumer = Consumer({"bootstrap.servers": f"127.0.0.1:{port}", **settings})
@@ -35,7 +45,8 @@ def read_kafka(port):
 
     partition_of = {}
     while unread:
-        message = consumer.poll()
+        message = consumer.poll(60)
+        assert message is not None, f"no end of the partitions {unread}"
         if message.error():
             assert message.error().code() == KafkaError._PARTITION_EOF, message.error()
             unread.discard(message.partition())
@@ -75,6 +86,7 @@ def verify(secret):
 
 COMMANDS = {
     "run-kafka": run_kafka,
+    "set-up-kafka": set_up_kafka,
     "read-kafka": read_kafka,
     "bind": bind,
     "read-queue": read_queue,

@@ -1,4 +1,4 @@
-//! A real RabbitMQ and the mock of Kafka, read back by other clients: `make brokers`.
+//! RabbitMQ, the Kafka broker Tansu and the mock of Kafka, read back by other clients: `make brokers`.
 
 use std::fs;
 
@@ -121,6 +121,53 @@ fn an_event_waits_for_a_queue_over_tls_and_the_example_of_the_guide_works() {
             .expect("it is there")
             .starts_with(&[0xff, 0xd8])
     );
+}
+
+#[test]
+#[ignore = "needs outside servers: make brokers"]
+fn a_kafka_broker_takes_events_over_tls_with_scram_and_after_its_restart() {
+    let mut tansu = OutsideServer::new("tansu");
+    tansu.start();
+    let _ = client(&format!("set-up-kafka {}", tansu.port));
+    tansu.kill();
+
+    let certificate = loopback_certificate();
+    let pem = tansu.data_dir().join("server.pem");
+    fs::write(&pem, certificate.cert.pem()).expect("it is written");
+    fs::write(pem.with_extension("key"), certificate.signing_key.serialize_pem()).expect("written");
+    tansu.start();
+
+    let library = Library::start(&[]);
+    let tools = library.admin();
+    tools.shell("echo wrong > wrong; echo right > right").ok();
+    let sinks = [("sha-256", "video.added"), ("sha-512", "video.edited")];
+    for (name, event_type) in sinks {
+        let url = format!("kafka://vstack@127.0.0.1:{}?tls=true&sasl=scram-{name}", tansu.port + 1);
+        let options =
+            format!("--type {event_type} --secret-file wrong --ca-file {}", pem.display());
+        must(tools, &format!("sink add {name} {url} {options}"));
+        vsctl(tools, &format!("sink test {name}")).fails(7, "VS-E0706").says(&["cannot connect"]);
+        must(tools, &format!("sink set {name} --secret-file right"));
+    }
+
+    let video = tools.upload(&Clip::Short.path(), &[]).id;
+    await_sink(tools, "sha-256", |sink| sink["lag"] == 0 && sink["state"] == "ok");
+    tansu.kill();
+    for title in ["First", "Second", "Third"] {
+        must(tools, &format!("rename {video} {title}"));
+    }
+    await_sink(tools, "sha-512", |sink| sink["state"] == "failing");
+    tansu.start();
+    await_sink(tools, "sha-512", |sink| sink["lag"] == 0 && sink["skipped"] == 0);
+
+    // The reader has no account.
+    tansu.kill();
+    fs::remove_file(pem).expect("it is there");
+    tansu.start();
+    let produced = client(&format!("read-kafka {}", tansu.port)).json_lines();
+    let made = sinks.map(|(_, event_type)| events(tools, event_type)).concat();
+    assert_eq!(made.len(), 4);
+    assert_eq!(first_deliveries(produced), made);
 }
 
 #[test]
