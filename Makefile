@@ -16,7 +16,7 @@
 #   make browsers               Chromium, Firefox, WebKit, ffplay and mpv against the gateway: all real media, a 5 GB upload
 #   make deployment             the samples for nginx, Caddy and Prometheus with those servers, and traces with otel-tui; it installs them
 #   make notifiers              notifiers against ntfy and an SMTP server, which it installs
-#   make brokers                sinks against RabbitMQ and a mock of Kafka, which it installs
+#   make brokers                sinks against RabbitMQ, the Kafka broker Tansu and a mock of Kafka, which it installs
 #   make opensearch             search against OpenSearch, which it installs
 #   make s3                     tiers and backups against MinIO, SeaweedFS and Garage, which it installs
 #   make speech                 a transcript by whisper.cpp, which it installs with a model; needs espeak-ng
@@ -27,6 +27,7 @@
 #   make mixed                  a rolling upgrade from the previous release under playback, and the way back
 #   make check-config           config/deploy and config/monitoring, each with its own linter
 #   make packages               the ways to install, in a fresh Debian root under systemd and in Podman; needs root and micromamba
+#   make kubernetes             the files of config/deploy in a Kubernetes of four machines; installs that and Podman, and needs root, micromamba and cgroup v1
 #   make image-test             the compose file for one machine, with the machine's own Docker and ports
 #   make model [MINUTES=10]     the chunk store against its model, on a simulated disk that fails
 #   make sim [MINUTES=10]       the cores of a whole cluster under simulated faults, seed after seed
@@ -41,7 +42,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: notifiers install-vision vision
+.PHONY: notifiers install-vision vision kubernetes
 .PHONY: deb image image-test dist packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders import apps soak test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-engine need-lint need-root need-tests build test-build clean
 
 # Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
@@ -120,6 +121,9 @@ dist: $(if $(ENGINE),need-engine) deb
 packages: need-root dist
 	@.dev/packages.sh
 	@.dev/containers/podman.sh
+
+kubernetes: need-root test-build
+	@. .dev/env.sh && .dev/kubernetes/run.sh
 
 check-config:
 	@.dev/check-config.sh
@@ -201,7 +205,7 @@ notifiers: test-build
 	@$(CARGO) $(BLACK_BOX) --ignored disks::notifier_servers::
 
 brokers: test-build
-	@.dev/servers.sh install rabbitmq-server && .dev/servers.sh install python
+	@for package in rabbitmq-server python nginx tansu; do .dev/servers.sh install $$package || exit 1; done
 	@$(CARGO) $(BLACK_BOX) --ignored --nocapture events::brokers::
 
 opensearch: test-build
