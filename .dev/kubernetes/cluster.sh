@@ -16,8 +16,12 @@ confine() {
   findmnt --raw --noheadings --types cgroup,cgroup2 --output TARGET,FSTYPE,OPTIONS > "$work/cgroups"
   while read -r target type options; do
     umount "$target"
-    # crun refuses to see version 2 beside version 1.
-    [ "${target##*/}" = unified ] || mount --types "$type" --options "$options" cgroup "$target"
+    if [ "$type" = cgroup ]; then
+      mount --types cgroup --options "$options" cgroup "$target"
+    else
+      # crun refuses to see version 2 beside version 1, but still writes to its folder.
+      mount --types tmpfs none "$target"
+    fi
   done < "$work/cgroups"
 
   # A kubelet sets these for the whole kernel, so it gets files in their place.
