@@ -224,7 +224,7 @@ impl Owner {
 
         let added = &sidecars_in(&self.show(id)) - &sidecars_in(&before);
         assert_eq!(added.len(), 1, "{before}");
-        self.change_sidecars(&before, |sidecars| sidecars.extend(added.clone()));
+        self.video_mut(id).sidecars.extend(added);
     }
 
     fn remove_track(&mut self, id: &str) {
@@ -233,17 +233,7 @@ impl Owner {
             return;
         };
         self.command(&format!("track rm {id} {} --yes", text(&track["name"])));
-        self.change_sidecars(&before, |sidecars| sidecars.retain(|hash| track["sha256"] != *hash));
-    }
-
-    /// Videos that share their bytes share their tracks too.
-    fn change_sidecars(&mut self, shown: &Value, change: impl Fn(&mut BTreeSet<String>)) {
-        let media = self.videos[text(&shown["id"])].media.clone();
-        let mut twins: Vec<_> = self.videos.keys().cloned().collect();
-        twins.retain(|id| {
-            self.videos[id].media == media && self.show(id)["asset"] == shown["asset"]
-        });
-        twins.iter().for_each(|id| change(&mut self.video_mut(id).sidecars));
+        self.video_mut(id).sidecars.retain(|hash| track["sha256"] != *hash);
     }
 
     fn edit(&mut self, id: &str) {
