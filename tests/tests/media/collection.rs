@@ -215,10 +215,31 @@ fn compare(
     }
     let allowed =
         if kind == "audio" { tolerated_samples(track, &streams(file)[stream]) } else { 0 };
-    if actual.count.abs_diff(expected.count) > allowed {
-        problems.push(format!("{name}: {} of {} frames or samples", actual.count, expected.count));
+    let expected_count = if kind == "audio" && has_filled_gaps(tools, id, stream) {
+        samples_with_silence(file, stream)
+    } else {
+        expected.count
+    };
+    if actual.count.abs_diff(expected_count) > allowed {
+        problems.push(format!("{name}: {} of {expected_count} frames or samples", actual.count));
     }
     problems
+}
+
+/// Whether the upload says that it has encoded a stream again to make it follow its timestamps.
+fn has_filled_gaps(tools: &Tools, id: &str, stream: usize) -> bool {
+    let shown = tools.show(id);
+    let note = shown["source"]["streams"][stream]["note"].as_str();
+    note.is_some_and(|note| note.contains("does not agree with its timestamps"))
+}
+
+/// The length of an audio stream in samples, with silence in its gaps.
+fn samples_with_silence(file: &Path, stream: usize) -> u64 {
+    let mut command = bare("ffmpeg");
+    command.args(["-nostdin", "-v", "error", "-i"]).arg(file);
+    command.args(["-map", &format!("0:{stream}"), "-af", "aresample=async=1:min_hard_comp=0.001"]);
+    command.args(["-ac", "1", "-f", "u8", "pipe:1"]);
+    run(&mut command).ok().stdout.len() as u64
 }
 
 /// The allowed difference in samples: one frame of priming, and the rest of the last frame if the
