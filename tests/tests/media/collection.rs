@@ -98,7 +98,7 @@ fn check_videos(folder: &Path, every_nth: usize) {
         for (track, stream) in tracks_of(&shown, file, &mut problems) {
             problems.extend(compare(
                 &tools,
-                &id,
+                &shown,
                 &track,
                 file,
                 stream,
@@ -166,12 +166,13 @@ fn tracks_of(shown: &Value, file: &Path, problems: &mut Vec<String>) -> Vec<(Val
 /// Differences between a track, played to a file, and its stream.
 fn compare(
     tools: &Tools,
-    id: &str,
+    shown: &Value,
     track: &Value,
     file: &Path,
     stream: usize,
     out: &Path,
 ) -> Vec<String> {
+    let id = shown["id"].as_str().expect("the id is text");
     let name = track["name"].as_str().expect("the name is text");
     let kind = track["kind"].as_str().expect("the kind is text");
     let flags = match kind {
@@ -213,9 +214,10 @@ fn compare(
         problems
             .push(format!("{name}: decoding ends with {} and new messages {new:?}", actual.code));
     }
+
     let allowed =
         if kind == "audio" { tolerated_samples(track, &streams(file)[stream]) } else { 0 };
-    let expected_count = if kind == "audio" && has_filled_gaps(tools, id, stream) {
+    let expected_count = if kind == "audio" && has_filled_gaps(shown, stream) {
         samples_with_silence(file, stream)
     } else {
         expected.count
@@ -227,8 +229,7 @@ fn compare(
 }
 
 /// Whether the upload says that it has encoded a stream again to make it follow its timestamps.
-fn has_filled_gaps(tools: &Tools, id: &str, stream: usize) -> bool {
-    let shown = tools.show(id);
+fn has_filled_gaps(shown: &Value, stream: usize) -> bool {
     let note = shown["source"]["streams"][stream]["note"].as_str();
     note.is_some_and(|note| note.contains("does not agree with its timestamps"))
 }
