@@ -130,6 +130,12 @@ impl IngestSession {
         self.stopping.cancel();
     }
 
+    /// Why it has to end, once it has to.
+    pub(crate) async fn stopped(&self) -> Failure {
+        self.stopping.cancelled().await;
+        self.stop_reason.get().cloned().unwrap_or_else(|| failure_of(Reason::StreamEnded))
+    }
+
     pub(crate) fn silence(&self) -> Duration {
         lock(&self.last_input).elapsed()
     }

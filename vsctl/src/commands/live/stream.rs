@@ -55,8 +55,8 @@ Examples:
   vsctl live break Wedding
   vsctl live break Wedding --for 15m
 
-The break ends when the publisher reconnects, or with `vsctl live resume`.
-Anything sent during a break is still shown and recorded.";
+What is sent during a break is neither shown nor recorded. The break ends
+when its time is up, with `vsctl live resume`, or when a publisher reconnects.";
 
 /// Stream from OBS, ffmpeg or a browser into the library
 #[derive(Debug, Subcommand)]
@@ -76,7 +76,7 @@ pub(crate) enum LiveCommand {
     /// Change a stream's start time or grace period
     #[command(after_help = SET_AFTER_HELP)]
     Set(SetArgs),
-    /// Announce a break to viewers and keep the stream open
+    /// Pause a stream, and announce the break to viewers
     #[command(alias = "pause", after_help = BREAK_AFTER_HELP)]
     Break(BreakArgs),
     /// End a break
@@ -286,14 +286,11 @@ async fn call_break(BreakArgs { stream, length }: BreakArgs, app: &App) -> anyho
         length.map_or("up to an hour".to_owned(), human_duration),
         sanitize(&stream.title)
     );
-    app.report_change(
-        &format!("start {what}"),
-        &format!("started {what}; it ends when the publisher reconnects"),
-    );
-    if !stream.reconnecting && !app.dry_run {
+    app.report_change(&format!("start {what}"), &format!("started {what}"));
+    if !app.dry_run {
         let id = short_id(&stream.video);
         app.ui.message(&format!(
-            "! the stream is still being shown and recorded: stop sending, or end the break with `vsctl live resume {id}`"
+            "nothing is shown or recorded until it ends, a publisher reconnects, or you run `vsctl live resume {id}`"
         ));
     }
     output::data(&app.style, &STREAMS, &StreamRow::new(&stream))

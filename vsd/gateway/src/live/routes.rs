@@ -43,7 +43,7 @@ fn of_streams() -> Routes {
             .takes::<streams::NewTimes>(JSON)
             .gives_json::<StreamRow>(),
         Route::new("POST /streams/{id}/break", UPLOAD, streams::call_break)
-            .summary("Announce a break; the stream stays open until the break ends")
+            .summary("Pause the stream; nothing is shown or recorded until the break ends")
             .takes::<streams::NewBreak>(JSON)
             .gives_json::<StreamRow>(),
         Route::new("POST /streams/{id}/resume", UPLOAD, streams::resume)

@@ -68,6 +68,74 @@ async fn a_second_take_goes_on_where_the_first_has_ended() {
     assert_eq!((shown.takes, shown.duration_ms), (2, 2 * TAKE_MS));
 }
 
+/// Sends the frames of a take again, without their formats, as a connection that goes on does.
+async fn send_frames(publication: &Publication) {
+    for frame in pictures().into_iter().filter(|input| matches!(input, Input::Frame(_))) {
+        publication.push(frame).await.expect("it is taken");
+    }
+}
+
+/// Returns a publisher that has gone on sending after a break was called.
+async fn send_into_break(studio: &Studio) -> Publication {
+    let publication = studio.begin_take(WEDDING).await;
+    studio.control(&studio.ana, StreamAction::Break).await.expect("it is live");
+    send_frames(&publication).await;
+    studio.wait_until("the pause", |stream| stream.publisher.is_none()).await;
+    publication
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn what_is_sent_during_a_break_is_dropped_and_the_connection_goes_on_after_it() {
+    let studio = Studio::new().await;
+    let publication = send_into_break(&studio).await;
+    let shown = studio.shown().await;
+    assert_eq!((shown.on_break, shown.duration_ms), (true, TAKE_MS));
+
+    studio.control(&studio.ana, StreamAction::Resume).await.expect("it is on a break");
+    send_frames(&publication).await;
+    drop(publication);
+    studio.wait_until("the pause", |stream| stream.publisher.is_none()).await;
+
+    let shown = studio.shown().await;
+    assert_eq!((shown.takes, shown.duration_ms), (2, 2 * TAKE_MS));
+    assert_eq!(shown.trouble, "");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_key_or_the_end_shuts_out_a_publisher_that_waits_in_a_break() {
+    for (action, why) in [(StreamAction::SetKey, "key is wrong"), (StreamAction::End, "has ended")]
+    {
+        let studio = Studio::new().await;
+        let publication = send_into_break(&studio).await;
+
+        studio.control(&studio.ana, action).await.expect("she owns it");
+        let told = stopped(&publication).await.expect_err("it is a failure");
+        assert!(told.to_string().contains(why), "{told}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_connection_ends_a_break_and_takes_the_place_of_one_that_waits() {
+    let studio = Studio::new().await;
+    let waiting = send_into_break(&studio).await;
+    let new = studio.begin_take(WEDDING).await;
+    assert!(!studio.shown().await.on_break);
+
+    // A publisher that falls silent would give way.
+    let keep_sending = async {
+        loop {
+            send_frames(&new).await;
+            tokio::time::sleep(Duration::from_millis(200)).await;
+        }
+    };
+    tokio::select! {
+        () = keep_sending => {}
+        refused = waiting.push(Input::Audio(AudioFormat::Opus)) => {
+            assert_refused(refused, ErrorCode::Conflict, "publisher");
+        }
+    }
+}
+
 /// Sends these as the first take, and returns the audio of the recording.
 async fn audio_recorded_of(inputs: Vec<Input>) -> Option<AudioFormat> {
     let studio = Studio::new().await;

@@ -1,6 +1,9 @@
 //! A publisher over WebRTC.
 
-use std::time::{Duration, Instant};
+use std::{
+    pin::pin,
+    time::{Duration, Instant},
+};
 
 use bytes::Bytes;
 use str0m::{
@@ -35,6 +38,7 @@ pub(crate) async fn receive(mut peer: Peer, publication: Publication) {
 
 async fn pass_media(peer: &mut Peer, publication: &Publication) -> Result<(), Failure> {
     let mut tracks = Tracks::new();
+    let mut stopped = pin!(publication.stopped());
 
     while let Ok(events) = peer.drive().await {
         for event in events {
@@ -48,7 +52,7 @@ async fn pass_media(peer: &mut Peer, publication: &Publication) -> Result<(), Fa
 
         tokio::select! {
             waited = peer.wait() => if waited.is_err() { break },
-            failure = publication.stopped() => return Err(failure),
+            failure = &mut stopped => return Err(failure),
         }
     }
     Ok(())

@@ -161,8 +161,8 @@ function whyUnable() {
 /** @param {StreamStatus} stream */
 function describe({ state, reconnecting, on_break, viewers, trouble }) {
   if (state === 'ended') return 'The stream has ended.';
-  if (on_break && !reconnecting) return 'Viewers see a break notice and your stream.';
-  if (on_break && !onAir) return 'Viewers see a break notice until you resume streaming.';
+  if (on_break && onAir) return 'Viewers see a break notice.';
+  if (on_break) return 'The stream is paused until you resume streaming or end the break.';
   if (state === 'live' && !reconnecting) return `Live, with ${counted(viewers, 'viewer')}.`;
   if (trouble) return `Not streaming: ${trouble}.`;
   if (onAir) return 'Connecting…';
@@ -207,7 +207,7 @@ async function keepReporting() {
     }
 
     need('#breaks', HTMLElement).hidden = stream?.state !== 'live' || !!stream.on_break;
-    need('#resume', HTMLElement).hidden = !stream?.on_break || stream.reconnecting;
+    need('#resume', HTMLElement).hidden = !stream?.on_break;
 
     const text = problem || (stream ? describe(stream) : 'The server is not responding.');
     const line = need('#sending', HTMLElement);
