@@ -51,6 +51,11 @@ left_out_of_demo=(
   --skip testing::model::tests::engine_keeps_its_guarantees
   --skip formats::fuzz::
   --skip linearizability::tests::violations_are_found
+  --skip linearizability::tests::atomic_histories_pass
+  --skip linearizability::tests::the_result_is_the_same
+  --skip backup::model::
+  --skip gc::planner::tests::needed_or_acknowledged
+  --skip browser::tests::the_marked_row
 )
 
 # Cargo gives each library the features that the selected packages ask for. With either of these selections they are the
