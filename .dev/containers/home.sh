@@ -19,7 +19,8 @@ export COMPOSE_FILE=compose.home.yaml:test.yaml VIDEOS=$work/videos TZ=Asia/Toky
 make_clip "$VIDEOS/Wedding.mp4" 2
 IMAGE=${FIRST_IMAGE:-$IMAGE} compose up --wait --wait-timeout 300
 compose exec -T n1 sh -ec 'ls /etc/ssl/certs/ISRG_Root_X1.pem /usr/lib/*/dri/radeonsi_drv_video.so'
-prints password curl -fsS "$(compose exec -T n1 cat /var/lib/vsd/data/admin.link)"
+# A password is only chosen over TLS, where a browser warns about the library's own certificate.
+prints password curl -fsS --insecure "$(compose exec -T n1 cat /var/lib/vsd/data/admin.link)"
 prints V-Stack curl -fsS "http://$address:8096/System/Info/Public"
 compose exec -T n1 vsd admin-token | vsctl login "$address:7400"
 
