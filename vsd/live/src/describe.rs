@@ -4,7 +4,7 @@ use hyper::Uri;
 use vs_client::cli::flags::is_loopback;
 use vs_core::{error::Failure, sync::lock};
 use vs_wire::v1;
-use vsd_base::call::Call;
+use vsd_base::{call::Call, system::wall_ms};
 use vsd_core_state::{
     access::caller::Caller,
     meta::{
@@ -17,7 +17,7 @@ use vsd_core_state::{
 };
 use vsd_library::videos::{describe::stream_state, find::asset_of};
 
-use crate::{hub::in_one_line, ports::own_host, service::LiveService};
+use crate::{breaks, hub::in_one_line, ports::own_host, service::LiveService};
 
 impl LiveService {
     /// Describes a stream, without its addresses.
@@ -31,7 +31,9 @@ impl LiveService {
         let asset = asset_of(view, video)?;
         let picture = stream.takes.last().map(|take| &take.format.video);
         let is_live = stream.state() == StreamState::Live;
-        let is_recent = view.cluster_time()? < stream.last_active.plus_ms(PUBLISHER_SILENCE_MS);
+        let now = view.cluster_time()?;
+        let running_break = stream.called_break.filter(|it| breaks::is_running(it, now, wall_ms()));
+        let is_recent = now < stream.last_active.plus_ms(PUBLISHER_SILENCE_MS);
         let node = stream
             .publisher
             .map(|publisher| publisher.node)
@@ -60,8 +62,8 @@ impl LiveService {
             },
             takes: stream.takes.len() as u64,
             starts_at_ms: stream.schedule.starts_ms.unwrap_or(0),
-            on_break: stream.called_break.is_some(),
-            break_ends_at_ms: stream.called_break.and_then(|it| it.ends_ms).unwrap_or(0),
+            on_break: running_break.is_some(),
+            break_ends_at_ms: running_break.and_then(|it| it.ends_ms).unwrap_or(0),
             channel: stream.schedule.channel.map(|id| id.to_string()).unwrap_or_default(),
             owner: owner.map(|account| account.name).unwrap_or_default(),
             ..v1::Stream::default()

@@ -10,6 +10,7 @@
 //! - A stream key is in no log, error or record. Only its hash is stored.
 
 mod admission;
+mod breaks;
 mod channels;
 pub mod chat;
 mod convert;

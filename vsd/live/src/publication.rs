@@ -16,6 +16,7 @@ use vs_core::{
     id::{Ballot, VideoId},
     sync::lock,
 };
+use vsd_base::system::wall_ms;
 use vsd_core_media::frames::Input;
 use vsd_core_state::{
     access::caller::Caller,
@@ -28,6 +29,7 @@ use vsd_core_state::{
 
 use crate::{
     admission::{check_may_send, find_by_key},
+    breaks,
     hub::{Hub, POLL_INTERVAL, failure_of},
     take::{OpenTake, check_silence},
 };
@@ -132,11 +134,10 @@ impl Publication {
         take.ballot == self.first_ballot && !is_recorded && called.outlasts != Some(take.ballot)
     }
 
-    /// A break that has run out stays in the record until the next slice.
     fn running_break(&self, stream: &StreamRecord) -> Result<Option<Break>, Failure> {
         let Some(called) = stream.called_break else { return Ok(None) };
         let now = self.hub.meta.local().view().cluster_time()?;
-        Ok((now < called.until).then_some(called))
+        Ok(breaks::is_running(&called, now, wall_ms()).then_some(called))
     }
 
     async fn resume(&self, stream: &StreamRecord) -> Result<OpenTake, Failure> {
