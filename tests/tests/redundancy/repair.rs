@@ -13,6 +13,8 @@ use vs_tests::{
 const VIDEO_BYTES: u64 = 12 << 20;
 /// A repair rate so low that a repair can be interrupted.
 const SLOW: (&str, &str) = ("repair.rate", "512KiB/s");
+/// The lowest rate. A repair outlasts the checks between two interruptions with it, also on a busy machine.
+const SLOWEST: (&str, &str) = ("repair.rate", "64KiB/s");
 const FAST: (&str, &str) = ("repair.rate", "1GiB/s");
 /// Repair and garbage collection begin soon.
 const NO_DELAY: [(&str, &str); 2] = [("repair.grace", "5s"), ("drop.delay", "1s")];
@@ -148,7 +150,10 @@ fn assert_repaired(cluster: &mut Cluster, videos: &[Video; 2], dead: usize) {
 fn a_repair_continues_when_its_leaders_are_killed() {
     let (mut cluster, tools, videos, dead) = start_repair();
     for _ in 0..LEADERS_KILLED {
+        tools.configure(&[SLOW]);
         await_repair_running(&tools);
+        tools.configure(&[SLOWEST]);
+
         let leader = cluster.await_leader();
         cluster.kill(leader);
         let others: Vec<_> = cluster.others(leader).into_iter().filter(|at| *at != dead).collect();
