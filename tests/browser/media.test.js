@@ -9,7 +9,7 @@ const collection = process.env.VS_MEDIA && inRepo(process.env.VS_MEDIA);
 const skip = FULL_ONLY.skip || (!collection && 'there is no media collection; VS_MEDIA can name its folder');
 const names = readFileSync(inRepo('tests/fixtures/media.txt'), 'utf8').match(/^[\w-]+\/.*?(?= +\| \d)/gm);
 // Chromium gives up at their damaged packets. The page must say so.
-const UNDECODABLE = ['bitflip.mkv', 'bitflip_moov.mp4', 'sample_with_invalid_nalu.mp4'].map((name) => `malformed/${name}`);
+const UNDECODABLE = ['bitflip_moov.mp4', 'sample_with_invalid_nalu.mp4'].map((name) => `malformed/${name}`);
 // ffmpeg ends DASH, also its own, with the track that ends first. After a single frame it has read no audio yet.
 const SINGLE_FRAME = 'malformed/stts_bomb.mp4';
 
