@@ -78,7 +78,7 @@ pub(crate) async fn invite_owner(
         Some(caveat @ Caveat::UnknownCertificate) => {
             tracing::warn!("{}; choose “Advanced” there and continue", caveat.what())
         }
-        Some(caveat @ Caveat::OnlyOnThisMachine) => tracing::warn!("{caveat}"),
+        Some(caveat @ Caveat::OnlyOnThisMachine(_)) => tracing::warn!("{caveat}"),
         Some(Caveat::OnlyInThisNetwork) | None => {}
     }
     Ok(())

@@ -47,15 +47,26 @@ pub struct LinkBase {
 /// Why a link does not simply open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Caveat {
-    OnlyOnThisMachine,
+    OnlyOnThisMachine(Loopback),
     OnlyInThisNetwork,
     UnknownCertificate,
+}
+
+/// Why a link begins with a loopback address.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Loopback {
+    /// The node listens nowhere else.
+    Listener,
+    /// The node knows no other name for itself, for example because `gateway.url` says `localhost`.
+    Name,
 }
 
 impl Caveat {
     pub fn what(self) -> &'static str {
         match self {
-            Self::OnlyOnThisMachine => "the link only works on the machine that runs the library",
+            Self::OnlyOnThisMachine(_) => {
+                "the link only works on the machine that runs the library"
+            }
             Self::OnlyInThisNetwork => "the link only works on the same network as the library",
             Self::UnknownCertificate => "browsers will warn about the link's certificate",
         }
@@ -64,8 +75,11 @@ impl Caveat {
     /// For whoever runs the library.
     pub fn remedy(self) -> &'static str {
         match self {
-            Self::OnlyOnThisMachine => {
+            Self::OnlyOnThisMachine(Loopback::Listener) => {
                 "start the server with `--listen 0.0.0.0:7400`, or set `gateway.url` to your proxy"
+            }
+            Self::OnlyOnThisMachine(Loopback::Name) => {
+                "set `gateway.url` to an address at which other machines reach the library"
             }
             Self::OnlyInThisNetwork => "for remote access, use a proxy and set `gateway.url`",
             Self::UnknownCertificate => {
@@ -120,7 +134,11 @@ impl WebAddress {
             None => !call.is_on_web_port,
         };
         let caveat = if parsed.host().is_some_and(is_loopback) {
-            Some(Caveat::OnlyOnThisMachine)
+            let cause = match self.configured {
+                None if self.main_port.ip().is_loopback() => Loopback::Listener,
+                _ => Loopback::Name,
+            };
+            Some(Caveat::OnlyOnThisMachine(cause))
         } else if url.starts_with("https:") && ends_at_this_node && !self.has_own_certificate {
             Some(Caveat::UnknownCertificate)
         } else if parsed.host().is_some_and(is_at_home) {
@@ -134,7 +152,8 @@ impl WebAddress {
     /// Like [`Self::link_base`], for a link that leads to a password. It never leads to another machine's plain port.
     pub fn confidential_base(&self, call: &Call) -> LinkBase {
         let usual = self.link_base(call, true);
-        if usual.url.starts_with("https:") || usual.caveat == Some(Caveat::OnlyOnThisMachine) {
+        let is_local = matches!(usual.caveat, Some(Caveat::OnlyOnThisMachine(_)));
+        if usual.url.starts_with("https:") || is_local {
             return usual;
         }
 
@@ -147,7 +166,7 @@ impl WebAddress {
             _ => self.outside_address(self.main_port),
         };
         let caveat = if self.main_port.ip().is_loopback() {
-            Some(Caveat::OnlyOnThisMachine)
+            Some(Caveat::OnlyOnThisMachine(Loopback::Listener))
         } else {
             (!self.has_own_certificate).then_some(Caveat::UnknownCertificate)
         };
@@ -254,7 +273,7 @@ mod tests {
                 "",
                 "localhost",
                 "https://127.0.0.1:7400",
-                Some(OnlyOnThisMachine),
+                Some(OnlyOnThisMachine(Loopback::Listener)),
             ),
         ] {
             let mut config = Config::default();
@@ -268,6 +287,26 @@ mod tests {
 
             let base = address.link_base(&call, true);
             assert_eq!((base.url.as_str(), base.caveat), (expected, caveat), "{used} at {plain}");
+        }
+    }
+
+    #[test]
+    fn listening_on_all_addresses_is_advised_only_where_it_changes_the_link() {
+        for (listen, advertise, url, is_advised) in [
+            ("127.0.0.1:7400", "", "", true),
+            ("127.0.0.1:7400", "", "https://localhost:7400", false),
+            ("0.0.0.0:7400", "n1:7400", "https://localhost:7400", false),
+            ("0.0.0.0:7400", "127.0.0.1:7400", "", false),
+        ] {
+            let mut config = Config::default();
+            config.node.listen = listen.parse().expect("valid");
+            config.node.advertise = advertise.to_owned();
+            config.gateway.url = url.to_owned();
+
+            let base = WebAddress::new(&config).link_base(&Call::default(), true);
+            let remedy = base.caveat.expect("the link is on loopback").remedy();
+            assert_eq!(remedy.contains("--listen"), is_advised, "{listen} as {}", base.url);
+            assert!(remedy.contains("`gateway.url`"), "{remedy}");
         }
     }
 }
