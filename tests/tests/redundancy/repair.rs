@@ -13,7 +13,7 @@ use vs_tests::{
 const VIDEO_BYTES: u64 = 12 << 20;
 /// A repair rate so low that a repair can be interrupted.
 const SLOW: (&str, &str) = ("repair.rate", "512KiB/s");
-/// The lowest rate. A repair outlasts the checks between two interruptions with it, also on a busy machine.
+/// The lowest repair rate. It keeps a repair from finishing between two interruptions, even on a busy machine.
 const SLOWEST: (&str, &str) = ("repair.rate", "64KiB/s");
 const FAST: (&str, &str) = ("repair.rate", "1GiB/s");
 /// Repair and garbage collection begin soon.

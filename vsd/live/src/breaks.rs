@@ -6,10 +6,10 @@ use vsd_core_state::{
     raft::timekeeper::TICK_INTERVAL,
 };
 
-/// A break that has run out stays in the stream's record until the next slice, so its time decides.
+/// Whether the break is not over yet. The stream's record cannot tell, since it keeps a break until the next slice.
 ///
-/// Cluster time advances in ticks, and may reach the end one tick before the moment that the owner was told. The wall clock
-/// covers that gap, but no more, so that a wrong clock cannot prolong a break.
+/// Cluster time advances in ticks, so it may reach the end shortly before the moment that the owner was told. The break then
+/// lasts until that moment on the wall clock, but at most two ticks longer, so that a wrong clock cannot keep it going.
 pub(crate) fn is_running(called: &Break, now: ClusterTime, wall_ms: u64) -> bool {
     let is_before_announced_end = called.ends_ms.is_some_and(|ends_ms| wall_ms < ends_ms);
     let slack_ms = if is_before_announced_end { millis(2 * TICK_INTERVAL) } else { 0 };
