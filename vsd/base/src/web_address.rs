@@ -57,8 +57,10 @@ pub enum Caveat {
 pub enum Loopback {
     /// The node listens nowhere else.
     Listener,
-    /// The node knows no other name for itself, for example because `gateway.url` says `localhost`.
+    /// The node goes by such a name, for example because `gateway.url` says `localhost`.
     Name,
+    /// Both are so, and changing one is not enough.
+    ListenerAndName,
 }
 
 impl Caveat {
@@ -76,10 +78,15 @@ impl Caveat {
     pub fn remedy(self) -> &'static str {
         match self {
             Self::OnlyOnThisMachine(Loopback::Listener) => {
-                "start the server with `--listen 0.0.0.0:7400`, or set `gateway.url` to your proxy"
+                "start the server with `--listen 0.0.0.0:7400`, or set `gateway.url` to your \
+                 HTTPS proxy"
             }
             Self::OnlyOnThisMachine(Loopback::Name) => {
                 "set `gateway.url` to an address at which other machines reach the library"
+            }
+            Self::OnlyOnThisMachine(Loopback::ListenerAndName) => {
+                "set `gateway.url` to an address at which other machines reach the library; unless \
+                 that is a proxy, also start the server with `--listen 0.0.0.0:7400`"
             }
             Self::OnlyInThisNetwork => "for remote access, use a proxy and set `gateway.url`",
             Self::UnknownCertificate => {
@@ -134,11 +141,7 @@ impl WebAddress {
             None => !call.is_on_web_port,
         };
         let caveat = if parsed.host().is_some_and(is_loopback) {
-            let cause = match self.configured {
-                None if self.main_port.ip().is_loopback() => Loopback::Listener,
-                _ => Loopback::Name,
-            };
-            Some(Caveat::OnlyOnThisMachine(cause))
+            Some(Caveat::OnlyOnThisMachine(self.cause_of_loopback()))
         } else if url.starts_with("https:") && ends_at_this_node && !self.has_own_certificate {
             Some(Caveat::UnknownCertificate)
         } else if parsed.host().is_some_and(is_at_home) {
@@ -147,6 +150,20 @@ impl WebAddress {
             None
         };
         LinkBase { url, caveat }
+    }
+
+    fn cause_of_loopback(&self) -> Loopback {
+        let advertised: Uri =
+            self.advertised.as_deref().unwrap_or_default().parse().unwrap_or_default();
+        let is_named = self.configured.is_some() || advertised.host().is_some_and(is_loopback);
+
+        if !self.main_port.ip().is_loopback() {
+            Loopback::Name
+        } else if is_named {
+            Loopback::ListenerAndName
+        } else {
+            Loopback::Listener
+        }
     }
 
     /// Like [`Self::link_base`], for a link that leads to a password. It never leads to another machine's plain port.
@@ -291,12 +308,13 @@ mod tests {
     }
 
     #[test]
-    fn listening_on_all_addresses_is_advised_only_where_it_changes_the_link() {
-        for (listen, advertise, url, is_advised) in [
-            ("127.0.0.1:7400", "", "", true),
-            ("127.0.0.1:7400", "", "https://localhost:7400", false),
-            ("0.0.0.0:7400", "n1:7400", "https://localhost:7400", false),
-            ("0.0.0.0:7400", "127.0.0.1:7400", "", false),
+    fn a_link_on_loopback_names_all_that_keeps_it_there() {
+        for (listen, advertise, url, cause) in [
+            ("127.0.0.1:7400", "", "", Loopback::Listener),
+            ("127.0.0.1:7400", "", "https://localhost:7400", Loopback::ListenerAndName),
+            ("127.0.0.1:7400", "localhost:7400", "", Loopback::ListenerAndName),
+            ("0.0.0.0:7400", "n1:7400", "https://localhost:7400", Loopback::Name),
+            ("0.0.0.0:7400", "127.0.0.1:7400", "", Loopback::Name),
         ] {
             let mut config = Config::default();
             config.node.listen = listen.parse().expect("valid");
@@ -304,9 +322,7 @@ mod tests {
             config.gateway.url = url.to_owned();
 
             let base = WebAddress::new(&config).link_base(&Call::default(), true);
-            let remedy = base.caveat.expect("the link is on loopback").remedy();
-            assert_eq!(remedy.contains("--listen"), is_advised, "{listen} as {}", base.url);
-            assert!(remedy.contains("`gateway.url`"), "{remedy}");
+            assert_eq!(base.caveat, Some(OnlyOnThisMachine(cause)), "{listen} as {}", base.url);
         }
     }
 }
