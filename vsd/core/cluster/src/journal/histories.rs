@@ -1,7 +1,8 @@
 //! Compares two histories of one library, to find the videos that only one of them has.
 //!
 //! A video that a history does not list was either purged in it, or never known to it. Only the
-//! second kind must be kept. A purge leaves no record, so the asset ids tell the two apart.
+//! second kind must be kept. The tombstone of a purge may be missing, so the asset ids tell
+//! the two apart.
 
 use vsd_core_state::meta::{
     TableError, View,
