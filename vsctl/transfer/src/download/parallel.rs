@@ -4,10 +4,10 @@
 //! (DUR-3). So chunks that match those hashes and [cover the file](super::coverage) are that file,
 //! and the serial hash of the whole is not needed. Nothing ties the two for any other track.
 
-use std::{num::NonZero, sync::Arc, thread};
+use std::{num::NonZero, pin::pin, sync::Arc, thread, time::Duration};
 
 use bytes::Bytes;
-use futures::{StreamExt, TryStreamExt, stream};
+use futures::{Stream, StreamExt, TryStreamExt, stream};
 use vs_client::connect::chunk::ChunkCheck;
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -24,6 +24,8 @@ use super::{
 
 /// The most chunks that are hashed together. Each batch is held in memory.
 const BATCH_CHUNKS_MAX: usize = 8;
+/// The longest that a fetched chunk waits for the rest of its batch.
+const BATCH_WAIT_MAX: Duration = Duration::from_millis(500);
 /// The bounds on how many batches are hashed and written at a time.
 const BATCHES_MIN: usize = 3;
 const BATCHES_MAX: usize = 8;
@@ -93,12 +95,11 @@ async fn fetch_missing(
         let fetching = spawn_fetch(source.reader, &client, listed.part.clone(), listed.chunk);
         async move { Ok((listed, fetching.await?)) }
     };
-    let mut written = stream::iter(missing)
-        .map(fetch)
-        .buffered(FETCHES)
-        .chunks(batch_chunks())
+    let fetched = stream::iter(missing).map(fetch).buffered(FETCHES);
+    let written = in_batches(fetched, batch_chunks())
         .map(|batch| with_file(&shared, move |file| write_fetched(file, batch)))
         .buffered(concurrent_batches());
+    let mut written = pin!(written);
 
     while let Some(extents) = written.try_next().await? {
         coverage.extend(&extents);
@@ -106,6 +107,11 @@ async fn fetch_missing(
         file.note_written(extents.iter().map(|extent| extent.chunk.bytes as usize).sum())?;
     }
     Ok(())
+}
+
+/// Ends a batch early if the download stalls, so that a resume finds its chunks in the file.
+fn in_batches<T>(fetched: impl Stream<Item = T>, size: usize) -> impl Stream<Item = Vec<T>> {
+    tokio_stream::StreamExt::chunks_timeout(fetched, size, BATCH_WAIT_MAX)
 }
 
 /// Returns those of the chunks that the file has.
@@ -220,6 +226,15 @@ mod tests {
         let (_named, file) = file_with(b"aaa\0\0\0cc");
         let kept = read_and_verify(&file, listed_chunks()).unwrap();
         assert_eq!(Vec::from_iter(kept.iter().map(|extent| extent.offset)), [0, 6]);
+    }
+
+    #[tokio::test]
+    async fn a_stalled_download_passes_on_the_chunks_that_it_has() {
+        let stalled = stream::iter(CHUNKS).chain(stream::pending());
+        let mut batches = pin!(in_batches(stalled, BATCH_CHUNKS_MAX));
+
+        let first = tokio::time::timeout(Duration::from_secs(60), batches.next()).await;
+        assert_eq!(first, Ok(Some(CHUNKS.to_vec())));
     }
 
     #[test]
