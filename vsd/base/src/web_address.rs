@@ -55,11 +55,11 @@ pub enum Caveat {
 /// Why a link begins with a loopback address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Loopback {
-    /// The node listens nowhere else.
+    /// The node listens only on loopback.
     Listener,
-    /// The node goes by such a name, for example because `gateway.url` says `localhost`.
+    /// `gateway.url` or `node.advertise` names loopback, or the machine has no other address.
     Name,
-    /// Both are so, and changing one is not enough.
+    /// The node listens only on loopback, and its settings also name such an address.
     ListenerAndName,
 }
 
