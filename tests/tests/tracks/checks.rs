@@ -406,8 +406,21 @@ fn the_default_video_track_plays() {
 /// How many kinds of parameter sets the header of a video's HEVC track has.
 fn parameter_set_kinds(library: &Library, video: &str) -> u8 {
     let track = fs::read(library.tools().download_track(video, "v0")).expect("it is readable");
-    let trak = find(&track, b"moov").and_then(|moov| find(moov, b"trak"));
-    trak.and_then(|trak| find_in_visual_entry(trak, b"hvcC")).expect("it is HEVC")[ARRAY_COUNT_AT]
+    hevc_config(&track)[ARRAY_COUNT_AT]
+}
+
+fn hevc_config(mp4: &[u8]) -> &[u8] {
+    let trak = find(mp4, b"moov").and_then(|moov| find(moov, b"trak"));
+    trak.and_then(|trak| find_in_visual_entry(trak, b"hvcC")).expect("it is HEVC")
+}
+
+/// Whether ffmpeg empties the HEVC header of a video that it copies. Version 9 does so if parameter sets are missing, and
+/// then nothing is left to complete.
+fn ffmpeg_empties_header(library: &Library, video: &str) -> bool {
+    must(library.tools(), &format!("download {video} original.mp4"));
+    let copy = "-c copy -tag:v hvc1 -movflags frag_keyframe+empty_moov+delay_moov";
+    library.ffmpeg(&format!("-i original.mp4 {copy}"), "copied.mp4");
+    hevc_config(&library.read("copied.mp4")).is_empty()
 }
 
 #[test]
@@ -455,8 +468,13 @@ fn videos_of_an_earlier_release_are_checked_and_then_corrected_or_named() {
 
     assert_eq!(source_of("Gap", "video"), json!(null));
     assert_eq!(transcoded(&library, "Healthy"), json!([null, null]));
-    poll_slowly("the header", || (parameter_set_kinds(&library, "Inband") == 3).then_some(()));
-    assert_eq!(source_of("Inband", "video"), json!(null));
+    if ffmpeg_empties_header(&library, "Inband") {
+        poll_slowly("the transcoding", || (source_of("Inband", "video") == "hevc").then_some(()));
+        vsctl(tools, "show Inband").ok().says(&["its header has no parameter sets"]);
+    } else {
+        poll_slowly("the header", || (parameter_set_kinds(&library, "Inband") == 3).then_some(()));
+        assert_eq!(source_of("Inband", "video"), json!(null));
+    }
     assert_eq!(transcoded(&library, "Angles"), json!([null, null]));
     assert_eq!(jobs(tools, "probe").expect("they are listed").len(), 4);
 
