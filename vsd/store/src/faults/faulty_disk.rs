@@ -131,6 +131,10 @@ impl<D: Disk<File = File> + 'static> Disk for FaultDisk<D> {
         self.real.remove(name)
     }
 
+    fn is_linked(&self, file: &File, name: &str) -> io::Result<bool> {
+        self.real.is_linked(file, name)
+    }
+
     fn sync_dir(&self) -> io::Result<()> {
         self.apply_fault();
         self.real.sync_dir()
@@ -145,6 +149,13 @@ impl<D: Disk<File = File> + 'static> Disk for FaultDisk<D> {
             return Err(Errno::EIO.into());
         }
         self.real.read_at(file, into, offset)
+    }
+
+    fn read_uncached_at(&self, file: &File, into: &mut [u8], offset: u64) -> io::Result<()> {
+        if self.apply_fault().is_unreadable {
+            return Err(Errno::EIO.into());
+        }
+        self.real.read_uncached_at(file, into, offset)
     }
 
     fn write_at(&self, file: &File, parts: &[&[u8]], offset: u64) -> io::Result<()> {

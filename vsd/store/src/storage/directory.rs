@@ -4,6 +4,8 @@
 //! - One thread writes. A change is answered only after the fsync that covers it (DUR-1).
 //! - A slow disk delays only its own reads and writes: reads are bounded, and slowness, fullness
 //!   and content are known without a call on the disk.
+//! - A directory that is no longer at its path is lost until it returns ([`super::presence`]). No
+//!   write and no check succeeds unless the directory was still there after it.
 //! - When its writer ends, also by a panic, it takes no more writes; reads continue.
 //! - A replica is deleted only if the decision still holds when the writer begins the delete, and
 //!   others can wait for the delete ([`super::gc_fence`]). The index of a PUT is recorded before
@@ -13,7 +15,6 @@
 use std::{
     fs, io,
     ops::Range,
-    os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
     sync::{
         Arc, Mutex, MutexGuard,
@@ -41,6 +42,7 @@ use vsd_core_engine::{
 use super::{
     disk::RealDisk,
     disk_health::{InFlightCall, InFlightCalls, LossDetector, SpinUp},
+    presence::{GONE, Presence},
     queue::{DeleteOutcome, QueueClosed, UnneededChunk, WriteQueue, WriteRequest, WriterJob},
     read_backoff::ReadBackoff,
     topology::DirPlace,
@@ -108,7 +110,7 @@ pub struct Counters {
     pub healed: AtomicU64,
     /// Superblocks that were removed from outside: those that were written again, and the others.
     files_rescued: AtomicU64,
-    files_lost: AtomicU64,
+    pub(super) files_lost: AtomicU64,
     pub(crate) put_latency: Histogram,
 }
 
@@ -138,7 +140,7 @@ impl Histogram {
 pub struct Directory<D: Disk = RealDisk> {
     id: DirId,
     path: PathBuf,
-    device: Option<u64>,
+    presence: Arc<Presence>,
     file_systems: Vec<String>,
     reader: EngineReader<D>,
     queue: Arc<WriteQueue<D>>,
@@ -154,7 +156,6 @@ pub struct Directory<D: Disk = RealDisk> {
     stats: Mutex<Stats>,
     /// When the directory had last changed as it was last listed and found complete.
     listed_as_of: Mutex<Option<SystemTime>>,
-    is_gone: AtomicBool,
     was_slow: AtomicBool,
     was_lost: AtomicBool,
     is_above_warning: AtomicBool,
@@ -198,8 +199,10 @@ impl<D: Disk + 'static> Directory<D> {
         let queue = WriteQueue::new();
         let counters = Arc::new(Counters::default());
         let calls = InFlightCalls::new(limits.slow_after, limits.spin_up);
+        let presence = Arc::new(Presence::new(path));
         let writer = Writer {
             id,
+            presence: Arc::clone(&presence),
             queue: Arc::clone(&queue),
             calls: Arc::clone(&calls),
             counters: Arc::clone(&counters),
@@ -213,7 +216,7 @@ impl<D: Disk + 'static> Directory<D> {
         Ok(Self {
             id,
             path: path.to_owned(),
-            device: fs::metadata(path).ok().map(|metadata| metadata.dev()),
+            presence,
             file_systems: FailureDomains::of(path).names(),
             stats: Mutex::new(reader.stats()),
             reader,
@@ -227,7 +230,6 @@ impl<D: Disk + 'static> Directory<D> {
             full_percent,
             warn_percent: limits.warn_percent,
             listed_as_of: Mutex::default(),
-            is_gone: AtomicBool::new(false),
             was_slow: AtomicBool::new(false),
             was_lost: AtomicBool::new(false),
             is_above_warning: AtomicBool::new(false),
@@ -245,7 +247,7 @@ impl<D: Disk + 'static> Directory<D> {
 
     /// The device of its file system; unknown for a simulated disk.
     pub fn device(&self) -> Option<u64> {
-        self.device
+        self.presence.device()
     }
 
     /// The names of its file system and disks, by which a client tells whether a folder shares them.
@@ -402,10 +404,19 @@ impl<D: Disk + 'static> Directory<D> {
         self.counters.get_bytes.fetch_add(bytes.len() as u64, Relaxed);
     }
 
-    /// Reads a chunk from the device and checks everything; its length in bytes.
+    /// Reads a chunk from the device and checks everything, also that the directory is still at its
+    /// path. Returns the chunk's length in bytes.
     #[boxed]
     pub async fn check(&self, slot: ReadPermit, key: ChunkKey) -> Result<u32, ChunkReadError> {
-        self.read(slot, move |reader| reader.check(&key)).await
+        let presence = Arc::clone(&self.presence);
+        let check = move |reader: &EngineReader<D>| {
+            let checked = reader.check(&key);
+            if !presence.probe() {
+                return Err(ChunkReadError::Io(io::Error::other(GONE)));
+            }
+            checked
+        };
+        self.read(slot, check).await
     }
 
     /// Checks a chunk like [`Self::check`], for callers that retry. Reads of a damaged chunk back off.
@@ -463,7 +474,12 @@ impl<D: Disk + 'static> Directory<D> {
 
     /// Whether the directory's chunks count as lost.
     pub fn is_lost(&self) -> bool {
-        self.loss_detector.loss_reason(&self.calls).is_some()
+        self.loss_reason().is_some()
+    }
+
+    /// Why the directory's chunks count as lost, if they do. Does not call the disk.
+    fn loss_reason(&self) -> Option<&'static str> {
+        if self.is_gone() { Some(GONE) } else { self.loss_detector.loss_reason(&self.calls) }
     }
 
     /// Returns once the disk is slow.
@@ -477,7 +493,7 @@ impl<D: Disk + 'static> Directory<D> {
     pub(crate) async fn wait_for_loss(&self) -> &'static str {
         loop {
             tokio::time::sleep(STALL_POLL).await;
-            if let Some(why) = self.loss_detector.loss_reason(&self.calls) {
+            if let Some(why) = self.loss_reason() {
                 return why;
             }
         }
@@ -499,7 +515,7 @@ impl<D: Disk + 'static> Directory<D> {
         if lock(&self.writer).as_ref().is_none_or(JoinHandle::is_finished) {
             stats.read_only_reason.get_or_insert(ReadOnlyReason::Stopped);
         }
-        if let Some(why) = self.loss_detector.loss_reason(&self.calls) {
+        if let Some(why) = self.loss_reason() {
             stats.read_only_reason.get_or_insert(ReadOnlyReason::Lost(why));
         }
         stats
@@ -568,7 +584,7 @@ impl<D: Disk + 'static> Directory<D> {
     }
 
     fn log_loss_changes(&self) {
-        let lost = self.loss_detector.loss_reason(&self.calls);
+        let lost = self.loss_reason();
         if self.was_lost.swap(lost.is_some(), Relaxed) == lost.is_some() {
             return;
         }
@@ -591,6 +607,7 @@ impl<D: Disk + 'static> Directory<D> {
     /// samples how much is unreadable.
     pub fn refresh(&self) {
         let _call = self.calls.begin_check();
+        self.presence.probe();
         self.look_for_removed_files();
 
         let stats = self.reader.stats();
@@ -612,23 +629,21 @@ impl<D: Disk + 'static> Directory<D> {
 
     /// Whether the directory was removed, renamed or unmounted. Its open files can still be read, but only until the node stops.
     pub fn is_gone(&self) -> bool {
-        self.is_gone.load(Relaxed)
+        self.presence.is_gone()
+    }
+
+    /// Looks whether the directory is at its path right now, and updates [`Self::is_gone`]. This blocks.
+    pub fn probe_presence(&self) -> bool {
+        self.presence.probe()
     }
 
     /// Lists the directory if it has changed. Otherwise that could wake the disk for nothing.
     fn look_for_removed_files(&self) {
-        let metadata = fs::metadata(&self.path);
-        let is_absent = match &metadata {
-            // An unmounted mount point stays in place, on the device of its parent.
-            Ok(metadata) => Some(metadata.dev()) != self.device,
-            Err(error) => error.kind() == io::ErrorKind::NotFound,
-        };
-        self.is_gone.store(is_absent && self.device.is_some(), Relaxed);
-
-        let metadata = metadata.ok().filter(|it| Some(it.dev()) == self.device);
+        let metadata = if self.is_gone() { None } else { fs::metadata(&self.path).ok() };
         let modified = metadata.and_then(|metadata| metadata.modified().ok());
         let mut listed_as_of = lock(&self.listed_as_of);
-        if modified.is_some() && modified == *listed_as_of {
+        let is_unchanged = modified.is_some() && modified == *listed_as_of;
+        if is_unchanged && !self.reader.has_file_to_rescue() {
             return;
         }
 
@@ -656,14 +671,16 @@ impl<D: Disk + 'static> Directory<D> {
         let mut findings = Vec::new();
         let mut add = |kind, what| findings.push(DiskFinding::new(kind, &self.path, what));
 
-        if let Some(why) = &self.stats().read_only_reason {
-            add(Kind::ReadOnly, format!("{name} is now read-only: {why}"));
-        }
-        if self.is_lost() {
-            add(Kind::NotResponding, format!("{name} is not responding"));
-        }
+        // A directory that is gone is also read-only and lost, but that would only hide the cause.
         if self.is_gone() {
             add(Kind::Gone, format!("{name} was removed, renamed or unmounted"));
+        } else {
+            if let Some(why) = &self.stats().read_only_reason {
+                add(Kind::ReadOnly, format!("{name} is now read-only: {why}"));
+            }
+            if self.is_lost() {
+                add(Kind::NotResponding, format!("{name} is not responding"));
+            }
         }
 
         if self.is_slow() {
@@ -711,6 +728,7 @@ fn used_percent(space: DiskSpace) -> u64 {
 /// What the writer thread shares with the directory.
 struct Writer<D: Disk> {
     id: DirId,
+    presence: Arc<Presence>,
     queue: Arc<WriteQueue<D>>,
     calls: Arc<InFlightCalls>,
     counters: Arc<Counters>,
@@ -734,7 +752,7 @@ impl<D: Disk> Writer<D> {
                     self.counters.groups.fetch_add(1, Relaxed);
                     self.counters.grouped.fetch_add(ops.len() as u64, Relaxed);
                     let call = self.calls.begin();
-                    let outcomes = engine.write_batch(&ops);
+                    let outcomes = self.write_batch(&mut engine, &ops);
                     self.save_header_list(&mut engine);
                     drop(call);
                     for (answer, outcome) in answers.into_iter().zip(outcomes) {
@@ -771,6 +789,23 @@ impl<D: Disk> Writer<D> {
         engine.close();
     }
 
+    /// Writes changes, unless the directory is gone.
+    fn write_batch(
+        &self,
+        engine: &mut Engine<D>,
+        ops: &[WriteOp],
+    ) -> Vec<Result<WriteOutcome, WriteError>> {
+        if self.presence.probe() {
+            let outcomes = engine.write_batch(ops);
+
+            // Writes to open files succeed even if the directory has gone meanwhile.
+            if self.presence.probe() {
+                return outcomes;
+            }
+        }
+        ops.iter().map(|_| Err(WriteError::ReadOnly(ReadOnlyReason::Lost(GONE)))).collect()
+    }
+
     fn save_header_list(&self, engine: &mut Engine<D>) {
         if let Err(error) = engine.save_header_list() {
             tracing::info!(dir = %self.id, %error, "cannot save the list of superblock headers");
@@ -787,7 +822,7 @@ impl<D: Disk> Writer<D> {
                 dir = %self.id,
                 superblock,
                 is_saved,
-                "a chunk file was removed while the node was running"
+                "a chunk file was removed or replaced while the node was running"
             );
         }
     }
@@ -809,7 +844,7 @@ impl<D: Disk> Writer<D> {
             .map(|(delete, _)| WriteOp::Delete(delete.key))
             .collect();
         let call = self.calls.begin();
-        let mut outcomes = engine.write_batch(&ops).into_iter();
+        let mut outcomes = self.write_batch(engine, &ops).into_iter();
         drop(call);
         drop(in_flight);
 

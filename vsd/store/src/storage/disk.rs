@@ -22,7 +22,7 @@ use nix::{
     sys::{statvfs::fstatvfs, uio::pwritev},
 };
 use rustix::io::{ReadWriteFlags, preadv2};
-use vs_client::cli::direct_io::{open_for_direct_writes, suits_direct_writes};
+use vs_client::cli::direct_io::{DIRECT_ALIGNMENT, open_for_direct_writes, suits_direct_writes};
 use vs_core::pool::transfer_buffer;
 use vsd_core_engine::storage::{Disk, DiskSpace};
 
@@ -36,6 +36,19 @@ const PRIVATE_MODE: u32 = 0o600;
 
 /// Shorter writes go through the page cache, where they merge with their neighbours.
 const DIRECT_BYTES_MIN: usize = 256 << 10;
+
+/// Identifies a file or a directory. No other gets the same id while it is open.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct FileId {
+    pub(super) device: u64,
+    inode: u64,
+}
+
+impl FileId {
+    pub(super) fn of(metadata: &fs::Metadata) -> Self {
+        Self { device: metadata.dev(), inode: metadata.ino() }
+    }
+}
 
 /// The disk that a chunk directory is served from: the directory itself, or a disk that wraps it.
 #[derive(Debug)]
@@ -76,6 +89,10 @@ impl Disk for RealDisk {
         self.0.remove(name)
     }
 
+    fn is_linked(&self, file: &File, name: &str) -> io::Result<bool> {
+        self.0.is_linked(file, name)
+    }
+
     fn sync_dir(&self) -> io::Result<()> {
         self.0.sync_dir()
     }
@@ -94,6 +111,10 @@ impl Disk for RealDisk {
 
     fn read_cached_at(&self, file: &File, into: &mut [u8], offset: u64) -> bool {
         self.0.read_cached_at(file, into, offset)
+    }
+
+    fn read_uncached_at(&self, file: &File, into: &mut [u8], offset: u64) -> io::Result<()> {
+        self.0.read_uncached_at(file, into, offset)
     }
 
     fn write_uncached_at(&self, file: &File, parts: &[&[u8]], offset: u64) -> io::Result<()> {
@@ -197,6 +218,30 @@ fn write_directly(file: &File, parts: &[&[u8]], offset: u64) -> io::Result<()> {
     direct.write_all_at(aligned.as_ref(), offset)
 }
 
+/// Reads with `O_DIRECT` from the start of a block. Returns false if the file system refuses that,
+/// or if the file ends before the last block does.
+fn read_directly(file: &File, into: &mut [u8], offset: u64) -> io::Result<bool> {
+    // On the same descriptor, the flag would also apply to the file's other readers.
+    let path = format!("/proc/self/fd/{}", file.as_raw_fd());
+    let Ok(direct) = OpenOptions::new().read(true).custom_flags(libc::O_DIRECT).open(path) else {
+        return Ok(false);
+    };
+
+    // The kernel needs whole blocks and aligned memory, which the buffers of the pool are.
+    let mut aligned = transfer_buffer(into.len().next_multiple_of(DIRECT_ALIGNMENT));
+    match direct.read_exact_at(aligned.as_mut(), offset) {
+        Ok(()) => {
+            into.copy_from_slice(&aligned.as_ref()[..into.len()]);
+            Ok(true)
+        }
+        Err(error) => match error.kind() {
+            io::ErrorKind::InvalidInput | io::ErrorKind::UnexpectedEof => Ok(false),
+            // A disk that fails must be reported, and a read from the page cache would hide that.
+            _ => Err(error),
+        },
+    }
+}
+
 /// Restricts a file that an earlier release has created.
 fn make_private(file: &File) {
     if file.metadata().is_ok_and(|metadata| is_exposed(&metadata)) {
@@ -241,6 +286,14 @@ impl Disk for LocalDir {
         fs::remove_file(self.at(name)?)
     }
 
+    fn is_linked(&self, file: &File, name: &str) -> io::Result<bool> {
+        match fs::metadata(self.at(name)?) {
+            Ok(named) => Ok(FileId::of(&named) == FileId::of(&file.metadata()?)),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
+            Err(error) => Err(error),
+        }
+    }
+
     fn sync_dir(&self) -> io::Result<()> {
         self.directory()?.sync_all()
     }
@@ -256,6 +309,13 @@ impl Disk for LocalDir {
     fn read_cached_at(&self, file: &File, into: &mut [u8], offset: u64) -> bool {
         let length = into.len();
         preadv2(file, &mut [IoSliceMut::new(into)], offset, ReadWriteFlags::NOWAIT) == Ok(length)
+    }
+
+    fn read_uncached_at(&self, file: &File, into: &mut [u8], offset: u64) -> io::Result<()> {
+        if read_directly(file, into, offset)? {
+            return Ok(());
+        }
+        self.read_at(file, into, offset)
     }
 
     fn write_uncached_at(&self, file: &File, parts: &[&[u8]], offset: u64) -> io::Result<()> {

@@ -22,6 +22,7 @@ pub mod identity;
 pub mod key_file;
 pub(crate) mod metrics;
 mod monitor;
+mod presence;
 pub(crate) mod queue;
 mod read_backoff;
 pub mod relay;

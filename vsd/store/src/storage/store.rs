@@ -400,7 +400,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
         let reader = dir.reader();
         if reader.locate(key).is_none() {
             ReplicaState::Missing
-        } else if dir.is_lost() || dir.is_gone() {
+        } else if dir.is_lost() {
             ReplicaState::Unknown
         } else if reader.is_known_damaged(key) || reader.is_suspect(key) {
             ReplicaState::Damaged
@@ -409,7 +409,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
         }
     }
 
-    /// The status of the copy in one directory, by reading it from the device.
+    /// The status of the copy in one directory, by reading it from the device. It is stored only if a
+    /// restart would find it: the directory and the file must still be at their paths.
     pub async fn check_copy_in(dir: &Directory<D>, key: ChunkKey) -> ReplicaState {
         let known = Self::known_status_in(dir, &key);
         if known != ReplicaState::Stored {
@@ -516,12 +517,15 @@ impl<D: Disk + 'static> ChunkStore<D> {
         self.dirs().iter().map(|dir| (dir.id(), dir.stats())).collect()
     }
 
-    /// Changes whenever a directory is added, removed, lost, read-only, or found damaged at its
-    /// opening. It changes with every start and every new set too, because files may have gone meanwhile.
+    /// Changes whenever a directory is added, removed, lost, read-only, found damaged at its opening, or
+    /// loses a file. It changes with every start and every new set too, because files may have gone meanwhile.
     pub fn dirs_fingerprint(&self) -> u64 {
-        let mut input = self.dirs().made_ms.to_be_bytes().to_vec();
-        for (dir, stats) in self.stats() {
-            input.extend(dir.0.to_be_bytes());
+        let dirs = self.dirs();
+        let mut input = dirs.made_ms.to_be_bytes().to_vec();
+        for dir in dirs.iter() {
+            let stats = dir.stats();
+            input.extend(dir.id().0.to_be_bytes());
+            input.extend(dir.counters.files_lost.load(Relaxed).to_be_bytes());
             input.extend(stats.quarantined_bytes.to_be_bytes());
             input.push(stats.read_only_reason.is_some().into());
         }

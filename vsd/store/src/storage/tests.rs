@@ -1,5 +1,6 @@
 //! The chunk API on a real directory, without a network.
 
+mod checks;
 pub(crate) mod dirs;
 pub(crate) mod gc;
 pub(crate) mod identities;

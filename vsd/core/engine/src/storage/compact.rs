@@ -23,7 +23,7 @@ use super::{
     format::{BLOCK_BYTES, FooterEntry, StoredKind, record_bytes},
     index::IndexEntry,
     op::{Move, WriteOp},
-    reader::EngineReader,
+    reader::{EngineReader, ReadMode},
     scan::{Footer, footer},
 };
 
@@ -215,7 +215,7 @@ impl<D: Disk> Compaction<D> {
             }
 
             batch.read_bytes += bytes;
-            match reader.0.read(&entry.key, entry.location, &self.superblock) {
+            match reader.0.read(&entry.key, entry.location, &self.superblock, ReadMode::Cached) {
                 Ok((payload, payload_crc)) => {
                     let payload_crc = payload_crc.unwrap_or_else(|| Crc::of(&payload));
                     batch.moves.push(WriteOp::Move(Move { entry, payload, payload_crc }));

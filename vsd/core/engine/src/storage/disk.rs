@@ -42,6 +42,10 @@ pub trait Disk: Debug + Send + Sync {
     fn create(&self, name: &str) -> io::Result<Self::File>;
     fn open(&self, name: &str) -> io::Result<Self::File>;
     fn remove(&self, name: &str) -> io::Result<()>;
+    /// Whether `name` still leads to this open file. Another process may have removed or replaced it.
+    fn is_linked(&self, _file: &Self::File, _name: &str) -> io::Result<bool> {
+        Ok(true)
+    }
     /// Makes created and removed files durable.
     fn sync_dir(&self) -> io::Result<()>;
     fn size(&self, file: &Self::File) -> io::Result<u64>;
@@ -51,6 +55,10 @@ pub trait Disk: Debug + Send + Sync {
     /// cache had all of the bytes.
     fn read_cached_at(&self, _file: &Self::File, _into: &mut [u8], _offset: u64) -> bool {
         false
+    }
+    /// Like [`read_at`](Self::read_at) from the start of a block, but bypasses the page cache if it can.
+    fn read_uncached_at(&self, file: &Self::File, into: &mut [u8], offset: u64) -> io::Result<()> {
+        self.read_at(file, into, offset)
     }
     /// Writes all `parts` one after the other. After an error, any of it may have been written.
     fn write_at(&self, file: &Self::File, parts: &[&[u8]], offset: u64) -> io::Result<()>;
@@ -67,7 +75,8 @@ pub trait Disk: Debug + Send + Sync {
     fn truncate(&self, file: &Self::File, length: u64) -> io::Result<()>;
     /// Disk space of the file, without holes, with allocated blocks.
     fn allocated_bytes(&self, file: &Self::File) -> io::Result<u64>;
-    /// Drops the range from the page cache, so that the next read comes from the device.
+    /// Drops the range from the page cache, so that the next read comes from the device. The kernel
+    /// keeps a folio that reaches beyond the range, and folios may be megabytes long.
     fn drop_cache(&self, file: &Self::File, offset: u64, bytes: u64) -> io::Result<()>;
     /// Makes the file's contents and length durable.
     fn sync(&self, file: &Self::File) -> io::Result<()>;

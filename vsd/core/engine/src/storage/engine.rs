@@ -214,16 +214,19 @@ impl<D: Disk> Engine<D> {
         Ok(freed)
     }
 
-    /// Rescues one superblock whose file another process has removed. The file can still be read
-    /// while it is open, so its records are written again. Returns its number and whether all
-    /// records were saved. Those that were not count as damaged.
+    /// Rescues one superblock whose file another process has removed or replaced. The file can still
+    /// be read while it is open, so its records are written again, and a replacement is deleted.
+    /// Returns its number and whether all records were saved. Those that were not count as damaged.
     pub fn rescue_removed_file(&mut self) -> Option<(u32, bool)> {
         let number = self.reader().removed_file()?;
         self.nameless.insert(number);
 
         // The spare's file may be gone as well, and the records must not be written to it then.
-        let names = self.shared.disk.list().ok()?;
-        self.spare.take_if(|spare| !names.contains(&file_name(spare.superblock.number)));
+        if let Some(spare) = &self.spare
+            && !spare.superblock.is_linked(&self.shared.disk).ok()?
+        {
+            self.spare = None;
+        }
 
         // Compaction finds the records in the footer, so the file has to be sealed first.
         if self.check_writable().is_ok()
@@ -237,7 +240,7 @@ impl<D: Disk> Engine<D> {
         let is_saved = Compaction::of(&reader, &held)
             .is_some_and(|compaction| self.move_and_retire(&reader, compaction));
         if !is_saved {
-            self.shared.state_mut().files.unlinked.insert(number);
+            self.shared.state_mut().files.give_up_rescue(number);
         }
         Some((number, is_saved))
     }
@@ -341,8 +344,7 @@ impl<D: Disk> Engine<D> {
     /// next open.
     fn is_stored_durably(&self, put: &Put) -> bool {
         let key = &put.key();
-        let is_suspect = self.shared.suspect_chunks().contains(key);
-        if is_suspect || self.reader().is_unlinked(key) || self.shared.damaged().contains(key) {
+        if self.reader().is_suspect(key) || self.shared.damaged().contains(key) {
             return false;
         }
 
@@ -356,7 +358,7 @@ impl<D: Disk> Engine<D> {
         }
         drop(state);
 
-        self.shared.get(key).is_ok_and(|stored| stored == put.chunk.bytes())
+        self.reader().get(key).is_ok_and(|stored| stored == put.chunk.bytes())
     }
 
     /// Takes the writes that the directory does not accept now out of `chunks`, and returns them

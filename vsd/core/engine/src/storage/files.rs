@@ -2,6 +2,7 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
+    io,
     sync::Arc,
 };
 
@@ -10,7 +11,7 @@ use vs_core::id::DirId;
 use super::{
     cipher::StorageKey,
     disk::Disk,
-    format::{FileHeader, Salt, record_bytes},
+    format::{FileHeader, Salt, file_name, record_bytes},
     index::{IndexEntry, PackedLocation},
 };
 
@@ -25,6 +26,11 @@ pub(crate) struct Superblock<F> {
 }
 
 impl<F> Superblock<F> {
+    /// Whether the directory still has this very file under its name.
+    pub(crate) fn is_linked(&self, disk: &impl Disk<File = F>) -> io::Result<bool> {
+        disk.is_linked(&self.file, &file_name(self.number))
+    }
+
     pub(crate) fn header(&self, dir: DirId) -> FileHeader {
         let key = self.key.as_ref().map(StorageKey::id);
         FileHeader { number: self.number, dir, salt: self.salt, key }
@@ -157,6 +163,8 @@ pub(crate) struct SuperblockSet<F> {
     /// Superblocks whose files were removed while open, and whose records could not be rewritten. Repair asks for them once
     /// for every asset, so they are not a flag among the statistics of thousands of files.
     pub unlinked: BTreeSet<u32>,
+    /// Superblocks whose files a check has found removed or replaced, and whose records are still to be rewritten.
+    pub(crate) awaiting_rescue: BTreeSet<u32>,
     /// How often a file was sealed or removed.
     pub changes: u64,
 }
@@ -167,6 +175,7 @@ impl<F> Default for SuperblockSet<F> {
             held: BTreeMap::new(),
             unreadable: BTreeSet::new(),
             unlinked: BTreeSet::new(),
+            awaiting_rescue: BTreeSet::new(),
             changes: 0,
         }
     }
@@ -183,6 +192,23 @@ impl<F> SuperblockSet<F> {
     pub(crate) fn remove(&mut self, number: u32) {
         self.held.remove(&number);
         self.unlinked.remove(&number);
+        self.awaiting_rescue.remove(&number);
+    }
+
+    /// Records that the records of a removed file could not be rewritten.
+    pub(crate) fn give_up_rescue(&mut self, number: u32) {
+        self.awaiting_rescue.remove(&number);
+        self.unlinked.insert(number);
+    }
+
+    /// Whether the file of an open superblock is known to be removed or replaced.
+    pub(crate) fn is_removed(&self, number: u32) -> bool {
+        self.unlinked.contains(&number) || self.awaiting_rescue.contains(&number)
+    }
+
+    /// Counts the open superblocks whose files are known to be removed or replaced.
+    pub(crate) fn removed_count(&self) -> usize {
+        self.unlinked.len() + self.awaiting_rescue.len()
     }
 
     /// A file was sealed or removed, so some tombstones may no longer be needed.

@@ -32,6 +32,13 @@ use super::{
 /// The most damaged chunks that are remembered. The next scrub finds further ones again.
 const DAMAGED_MAX: usize = 100_000;
 
+/// Whether a read may be served from the page cache.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum ReadMode {
+    Cached,
+    Uncached,
+}
+
 /// What readers can see: the index, and the files that it points into.
 #[derive(Debug, Default)]
 pub(crate) struct EngineState<F> {
@@ -209,11 +216,11 @@ impl<D: Disk> EngineShared<D> {
 
     /// The checked payload of `key`. If the chunk is moved during the read, it is read from its new
     /// location.
-    pub(crate) fn get(&self, key: &ChunkKey) -> Result<Bytes, ChunkReadError> {
+    pub(crate) fn get(&self, key: &ChunkKey, mode: ReadMode) -> Result<Bytes, ChunkReadError> {
         let (mut place, mut superblock) =
             self.state().place(key).ok_or(ChunkReadError::NotFound)?;
         loop {
-            let read = self.read(key, place, &superblock);
+            let read = self.read(key, place, &superblock, mode);
             let error = match read {
                 Ok((payload, _)) => return Ok(payload),
                 Err(error) => error,
@@ -242,11 +249,17 @@ impl<D: Disk> EngineShared<D> {
         key: &ChunkKey,
         place: PackedLocation,
         superblock: &Superblock<D::File>,
+        mode: ReadMode,
     ) -> Result<(Bytes, Option<Crc>), ChunkReadError> {
         let corrupt =
             || ChunkReadError::Corrupt { superblock: superblock.number, offset: place.offset() };
         let mut record = self.pool.take(RECORD_HEADER_BYTES + place.payload_bytes() as usize);
-        match self.disk.read_at(&superblock.file, record.as_mut(), place.offset()) {
+        let file = &superblock.file;
+        let read = match mode {
+            ReadMode::Cached => self.disk.read_at(file, record.as_mut(), place.offset()),
+            ReadMode::Uncached => self.disk.read_uncached_at(file, record.as_mut(), place.offset()),
+        };
+        match read {
             Ok(()) => {}
             Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Err(corrupt()),
             Err(error) => return Err(ChunkReadError::Io(error)),
@@ -384,11 +397,12 @@ impl<D: Disk> EngineReader<D> {
     /// # Errors
     /// When the chunk is not stored here, or is damaged.
     pub fn get(&self, key: &ChunkKey) -> Result<Bytes, ChunkReadError> {
-        self.0.get(key)
+        self.0.get(key, ReadMode::Cached)
     }
 
     /// Reads a chunk from the device instead of the page cache, and checks its hash. Returns its
-    /// length. Used for scrubbing.
+    /// length. If its file turns out to be removed or replaced, the chunk is
+    /// [suspect](Self::is_suspect) afterwards.
     ///
     /// # Errors
     /// When the chunk is not stored here. When it is damaged, which is counted.
@@ -408,18 +422,32 @@ impl<D: Disk> EngineReader<D> {
             });
         }
 
-        // If this fails, the chunk is read from the page cache.
+        // This is for file systems that cannot bypass the page cache. If it fails too, the chunk is
+        // read from the cache.
         let _ = self.0.disk.drop_cache(
             &superblock.file,
             place.offset(),
             record_bytes(place.payload_bytes()),
         );
-        Ok(UnhashedChunk {
-            key: *key,
-            place,
-            was_damaged: self.is_known_damaged(key),
-            bytes: self.get(key)?,
-        })
+        let was_damaged = self.is_known_damaged(key);
+        let bytes = self.0.get(key, ReadMode::Uncached)?;
+
+        // An open file stays readable after it is deleted, so the read alone proves nothing.
+        if !superblock.is_linked(&self.0.disk).map_err(ChunkReadError::Io)? {
+            self.await_rescue(key, superblock.number);
+        }
+        Ok(UnhashedChunk { key: *key, place, was_damaged, bytes })
+    }
+
+    /// Lists a superblock for rescue, after a check of `key` has not found its file in the directory.
+    fn await_rescue(&self, key: &ChunkKey, number: u32) {
+        let mut state = self.0.state_mut();
+
+        // Compaction may have moved the chunk and removed the file meanwhile.
+        let is_in_use = state.index.get(key).is_some_and(|entry| entry.location.number() == number);
+        if is_in_use && !state.files.is_removed(number) {
+            state.files.awaiting_rescue.insert(number);
+        }
     }
 
     /// The second half of [`Self::check`], given the hash of the bytes that were read.
@@ -542,9 +570,9 @@ impl<D: Disk> EngineReader<D> {
     /// Whether a chunk of the asset is known to be damaged, or may be [suspect](Self::is_suspect).
     #[must_use]
     pub fn has_doubtful_chunk(&self, asset: AssetId) -> bool {
-        let has_unlinked_file = !self.0.state().files.unlinked.is_empty();
+        let has_removed_file = self.0.state().files.removed_count() > 0;
         let has_damage = self.0.damaged().iter().any(|key| key.asset == asset);
-        has_unlinked_file
+        has_removed_file
             || has_damage
             || self.0.suspect_chunks().iter().any(|key| key.asset == asset)
     }
@@ -611,29 +639,46 @@ impl<D: Disk> EngineReader<D> {
     }
 
     /// Whether a readable chunk may be gone after the next open, because a delete of it failed or
-    /// its file was removed.
+    /// its file was removed or replaced.
     #[must_use]
     pub fn is_suspect(&self, key: &ChunkKey) -> bool {
-        self.is_unlinked(key) || self.0.suspect_chunks().contains(key)
+        self.is_in_removed_file(key) || self.0.suspect_chunks().contains(key)
     }
 
     /// Counts the failed deletes and the removed files that make chunks [suspect](Self::is_suspect).
     #[must_use]
     pub fn suspect_causes(&self) -> usize {
-        let unlinked = self.0.state().files.unlinked.len();
-        unlinked + self.0.suspect_chunks().len()
+        let removed_files = self.0.state().files.removed_count();
+        removed_files + self.0.suspect_chunks().len()
+    }
+
+    fn is_in_removed_file(&self, key: &ChunkKey) -> bool {
+        let state = self.0.state();
+        let entry = state.index.get(key);
+        entry.is_some_and(|entry| state.files.is_removed(entry.location.number()))
     }
 
     /// Whether the chunk is in a file that was removed and could not be rescued.
-    pub(super) fn is_unlinked(&self, key: &ChunkKey) -> bool {
+    fn is_unlinked(&self, key: &ChunkKey) -> bool {
         let state = self.0.state();
         let entry = state.index.get(key);
         entry.is_some_and(|entry| state.files.unlinked.contains(&entry.location.number()))
     }
 
+    /// Whether a [check](Self::check) has found a file that is still to be rescued. Does not access
+    /// the disk.
+    #[must_use]
+    pub fn has_file_to_rescue(&self) -> bool {
+        !self.0.state().files.awaiting_rescue.is_empty()
+    }
+
     /// An open superblock whose file is no longer in the directory, for
     /// [`Engine::rescue_removed_file`](super::engine::Engine::rescue_removed_file). Lists the
     /// directory.
+    ///
+    /// A listing does not show that a file was replaced, and comparing thousands of files would
+    /// stall a network file system. So only the newest is compared here, and the others when one of
+    /// their chunks is [checked](Self::check).
     #[must_use]
     pub fn removed_file(&self) -> Option<u32> {
         let state = self.0.state();
@@ -643,13 +688,20 @@ impl<D: Disk> EngineReader<D> {
             .map(|held| held.superblock.number)
             .filter(|number| !state.files.unlinked.contains(number))
             .collect();
+        let newest = Arc::clone(state.files.get(*open.last()?)?);
+        let awaiting_rescue = state.files.awaiting_rescue.clone();
         drop(state);
+
+        // The newest comes first, because it may be the one that is being written to.
+        if !newest.is_linked(&self.0.disk).ok()? {
+            return Some(newest.number);
+        }
 
         // A directory that cannot be listed says nothing about any one file.
         let names: HashSet<_> = self.0.disk.list().ok()?.into_iter().collect();
-
-        // The newest comes first, because it may be the one that is being written to.
-        open.into_iter().rfind(|number| !names.contains(&file_name(*number)))
+        open.into_iter().rfind(|number| {
+            awaiting_rescue.contains(number) || !names.contains(&file_name(*number))
+        })
     }
 
     /// All superblocks, by number.
