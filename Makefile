@@ -193,7 +193,7 @@ soak: test-build
 	@VS_SOAK_MINUTES=$(or $(MINUTES),60) && export VS_SOAK_MINUTES && $(CARGO) $(BLACK_BOX) --ignored --nocapture operations::soak::
 
 mixed: test-build
-	@VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh c1244bb) && export VS_PREVIOUS_PROGRAMS && \
+	@VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh f437d877) && export VS_PREVIOUS_PROGRAMS && \
 	  $(CARGO) $(BLACK_BOX) --ignored compatibility::
 
 deployment: need-tests test-build

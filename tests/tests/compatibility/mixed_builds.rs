@@ -13,9 +13,7 @@ use vs_tests::{
     line::{must, vsctl},
     load::{StopOnDrop, await_progress, repeat},
     media::{Clip, numbered},
-    program, saved_node,
-    secured::{secure, token_of},
-    sha256,
+    program, sha256,
     storage::{Video, await_healthy},
     wait::poll_slowly,
 };
@@ -182,32 +180,6 @@ fn the_previous_release_comes_back_with_the_snapshot_from_before_the_upgrade() {
 
 #[test]
 #[ignore = "needs the previous release; run by `make mixed`"]
-fn an_age_limit_of_version_24_keeps_its_unrated_clips_until_it_is_saved_again() {
-    let mut cluster = Cluster::start_with(1, &[], |_, node| {
-        saved_node::unpack("household-9707cab.tar.gz", node);
-        node.set_program(previous("vsd"));
-    });
-    secure(&cluster);
-    previous_vsctl(cluster.node(0), "user add tom --age 8").ok().says(&["sees all unrated clips"]);
-
-    cluster.terminate(0);
-    cluster.node_mut(0).set_program(program::path("vsd"));
-    cluster.restart(0);
-
-    let tools = cluster.tools(0);
-    let seen =
-        || Vec::from_iter(tools.ls(&["--as", "tom"]).iter().map(|video| video["title"].clone()));
-    assert_eq!(seen(), ["VID_20240714_101502"]);
-    let login = format!("authorization: Bearer {}", token_of(tools));
-    let people = format!("curl -fsSk -H '{login}' https://{}/people", cluster.node(0).addr());
-    tools.shell(&people).ok().says(&["still sees all clips", "VID_20240714_101502"]);
-
-    must(tools, "user set tom --age 8");
-    assert!(seen().is_empty());
-}
-
-#[test]
-#[ignore = "needs the previous release; run by `make mixed`"]
 fn scripts_find_the_json_keys_of_the_previous_release() {
     let node = Node::start(&[]);
     let tools = node.tools();
@@ -247,8 +219,8 @@ fn the_previous_vsctl_neither_saves_nor_restores() {
         .fails(6, "VS-E0601")
         .says(&["upgrade this client"]);
     previous_vsctl(&empty, &format!("backup restore {}", backup.display()))
-        .exits_nonzero()
-        .says(&["made by a newer vsctl"]);
+        .fails(6, "VS-E0601")
+        .says(&["upgrade this client"]);
 
     assert_eq!(files().out(), saved);
     assert!(empty.tools().ls(&[]).is_empty());

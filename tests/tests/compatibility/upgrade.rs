@@ -20,7 +20,7 @@ use super::stored_data::{
 };
 
 /// The fixture of the previous release.
-const PREVIOUS: &str = "c1244bb-killed";
+const PREVIOUS: &str = "0a50e36";
 
 /// The cluster version, and whether there is a way back.
 fn version(tools: &Tools) -> Value {

@@ -380,7 +380,6 @@ fn manifest(
         asset: ASSET,
         version: 1,
         scheme: Some(vs_wire::scheme_to_wire(scheme)),
-        narrow_stripe: None,
         since: 1,
         tracks: tracks.iter().map(|(track, _)| v1::ManifestTrack::from(track)).collect(),
         layouts: vec![v1::Layout::from(layout)],

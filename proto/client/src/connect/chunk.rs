@@ -62,9 +62,6 @@ pub const CACHED_ON_HEADER: &str = "vs-cached-on";
 pub const CHAIN_HEADER: &str = "vs-chain";
 /// In a GET: the sender asks again if the disk is spinning up. In a refusal: it is.
 pub const SPIN_UP_HEADER: &str = "vs-spin-up";
-/// In a GET: without this, a node of command version 25 rebuilds a member of a narrow stripe that it does not have.
-/// A reader or a repair would take that for a stored copy.
-pub const ALL_STRIPES_HEADER: &str = "vs-all-stripes";
 /// For how long a reader asks again, and its pause before each time.
 const SPIN_UP_TIMEOUT: Duration = Duration::from_secs(25);
 const SPIN_UP_PAUSE: Duration = Duration::from_millis(250);
@@ -385,7 +382,7 @@ impl ChunkClient {
         }
         request = match headers {
             ExtraHeaders::None => request,
-            ExtraHeaders::Get => request.header(SPIN_UP_HEADER, 1).header(ALL_STRIPES_HEADER, 1),
+            ExtraHeaders::Get => request.header(SPIN_UP_HEADER, 1),
             ExtraHeaders::Put(put) => put.add_to(request),
             ExtraHeaders::Chain(put, next) => {
                 let numbers = Vec::from_iter(next.iter().map(|node| node.0.to_string()));

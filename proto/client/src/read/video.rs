@@ -204,8 +204,7 @@ impl VideoManifest {
             video,
             asset: AssetId(manifest.asset),
             version: Version(manifest.version),
-            scheme: vs_wire::scheme_from_wire(manifest.narrow_stripe.or(manifest.scheme))
-                .map_err(invalid)?,
+            scheme: vs_wire::scheme_from_wire(manifest.scheme).map_err(invalid)?,
             tracks,
             hidden,
             languages: manifest.languages.map(Into::into),

@@ -2459,9 +2459,6 @@ pub struct Manifest {
     /// The caller's.
     #[prost(message, optional, tag = "18")]
     pub skips: ::core::option::Option<Skips>,
-    /// Only a node of command version 25 sets this. It then replaces `scheme`.
-    #[prost(message, optional, tag = "19")]
-    pub narrow_stripe: ::core::option::Option<Scheme>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ManifestTrack {

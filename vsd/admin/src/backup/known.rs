@@ -85,11 +85,6 @@ pub(crate) async fn note(meta: &Meta, call: &Call, backup: v1::KnownBackup) -> R
         coverage.trashed = covered_before(&state.view(), &known.place, &coverage.trashed)?;
     }
 
-    // Nodes of the previous release would drop these.
-    if !state.view().upgrade()?.is_current() {
-        known.coverage = None;
-        known.encryption = None;
-    }
     meta.change(&call.repeatable(), Command::BackupNote(known), false).await.map(drop)
 }
 

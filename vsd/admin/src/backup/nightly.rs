@@ -193,12 +193,7 @@ impl BackupScheduler {
             None => tracing::info!(place, "the nightly backup is complete"),
         }
 
-        let state = self.meta.read().await?;
-        let ended = if state.view().upgrade()?.is_current() {
-            TierCommand::BackupTargetEnded { name: name.to_owned(), failure }
-        } else {
-            TierCommand::BackupEnded { failure, term: state.view().clock()?.term }
-        };
+        let ended = TierCommand::BackupTargetEnded { name: name.to_owned(), failure };
         self.meta.change_as_node(ended).await.map(drop)
     }
 

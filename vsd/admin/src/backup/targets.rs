@@ -50,9 +50,8 @@ impl BackupScheduler {
 
         let state = self.meta.read().await?;
         let targets = state.view().backup_targets()?;
-        let has_named_targets = state.view().upgrade()?.is_current();
         let Some(settings) = bucket else {
-            self.turn_off(call, &targets, &name, has_named_targets, dry_run).await?;
+            self.turn_off(call, &targets, &name, dry_run).await?;
             return Ok(v1::BackupSchedule::default());
         };
 
@@ -72,16 +71,8 @@ impl BackupScheduler {
         }
         let place = schedule.place();
 
-        // Command version 25 has one target, without a name, a key for a folder, or a choice against encryption.
-        let is_only_target = targets.iter().all(|target| target.schedule.has_same_place(&schedule));
-        let is_unnamed =
-            !has_named_targets && is_only_target && name.is_empty() && !schedule.needs_version_26();
         let name = if name.is_empty() { name_for(&schedule, &targets) } else { name };
-        let set = if is_unnamed {
-            TierCommand::BackupSchedule { schedule: Some(schedule) }
-        } else {
-            TierCommand::BackupTargetSet { name: name.clone(), schedule }
-        };
+        let set = TierCommand::BackupTargetSet { name: name.clone(), schedule };
 
         if !dry_run {
             call.audit(format!("backup schedule {place}"));
@@ -101,7 +92,6 @@ impl BackupScheduler {
         call: &Call,
         targets: &[BackupTarget],
         name: &str,
-        has_named_targets: bool,
         dry_run: bool,
     ) -> Result<(), Failure> {
         let names = Vec::from_iter(targets.iter().map(|target| target.name.as_str()));
@@ -128,11 +118,7 @@ impl BackupScheduler {
         if !dry_run {
             call.audit(format!("backup schedule off {name}"));
         }
-        let remove = if has_named_targets {
-            TierCommand::BackupTargetRemove { name: name.to_owned() }
-        } else {
-            TierCommand::BackupSchedule { schedule: None }
-        };
+        let remove = TierCommand::BackupTargetRemove { name: name.to_owned() };
         self.meta.change(call, remove, dry_run).await.map(drop)
     }
 

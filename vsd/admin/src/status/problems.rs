@@ -311,16 +311,6 @@ pub(crate) fn of_disks(node: &v1::NodeInfo, dirs: &[DirRecord]) -> Vec<Problem> 
         problems
             .push(Problem::warning(Subject::Disks, format!("{id}: {what}"), remedy).about(about));
     }
-
-    // Nodes of command version 25 neither send findings nor pass them on, and an upgrade must not hide a dead disk.
-    if report.disk_findings.is_empty() {
-        let warning = |what: &String| {
-            Problem::warning(Subject::Disks, format!("{id}: {what}"), "see `vsctl disk ls`")
-                .about(format!("{id} {what}"))
-        };
-        problems.extend(report.storage_faults.iter().map(|what| fault(what, what)));
-        problems.extend(report.storage_warnings.iter().map(warning));
-    }
     problems
 }
 
@@ -632,13 +622,6 @@ mod tests {
         assert_eq!(problem_of(Kind::NearlyFull, "other").about, full.about);
         assert_ne!(problem_of(Kind::Slow, "one").about, full.about);
         assert_eq!(problem_of(Kind::Gone, "one").severity, Severity::Failure);
-    }
-
-    #[test]
-    fn a_fault_of_a_node_of_the_previous_release_is_a_failure() {
-        let storage_faults = vec!["d1 (/mnt/a) is not responding".to_owned()];
-        let node = node_with(v1::NodeReport { storage_faults, ..Default::default() });
-        assert_eq!(of_disks(&node, &[])[0].severity, Severity::Failure);
     }
 
     #[test]

@@ -8,7 +8,6 @@ use vs_core::{
     hash::Hash,
     id::VideoId,
     sync::lock,
-    version::COMMAND_VERSION,
 };
 use vs_wire::v1::{self, SessionState};
 use vsd_base::{boxed, call::Call};
@@ -86,11 +85,6 @@ impl Uploader {
         // The sidecars are in the spool before the commit, since any later attempt needs them.
         let sidecars: Vec<_> = request.sidecars.into_iter().map(sidecar_from_wire).collect();
         sidecar_tracks(&sidecars, 0)?;
-        if sidecars.iter().any(Sidecar::is_hidden)
-            && let Some(refusal) = self.meta().local().view().refusal_of_version(COMMAND_VERSION)?
-        {
-            return Err(refusal.into());
-        }
         let spool = self.spool().clone();
         let to_spool = sidecars.clone();
         if let Err(failure) = blocking(move || spool.write_sidecars(upload, &to_spool)).await {

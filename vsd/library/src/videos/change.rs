@@ -346,7 +346,7 @@ impl Library {
                 receipts.push(Receipt { owner, item: Received::Purged { sha256 } });
             }
         }
-        if !receipts.is_empty() && view.upgrade()?.is_current() {
+        if !receipts.is_empty() {
             self.meta.change_as_node(LibraryCommand::ReceiptsAdd { receipts }).await?;
         }
         Ok(())

@@ -100,7 +100,6 @@ impl Library {
             asset: asset.id.0,
             version: asset.version.0,
             scheme: Some(scheme_to_wire(asset.scheme)),
-            narrow_stripe: None,
             since: asset.placement_epoch.0,
             tracks: tracks.into_iter().map(Into::into).collect(),
             growing: growing.into_iter().map(Into::into).collect(),

@@ -98,9 +98,8 @@ impl Library {
         self.check_worker()?;
 
         // Another video of the file may have the transcript already.
-        if let Some(video) = target.owner
-            && Transcript::is_named(&request.renditions)
-        {
+        if Transcript::is_named(&request.renditions) {
+            let video = target.video;
             let own =
                 LibraryCommand::TrackOwnerSet { video, track: tracks[0].clone(), is_owner: true };
             self.meta.change(&call.repeatable(), own, false).await?;
@@ -161,12 +160,13 @@ impl Library {
             return Err(already_has(old, video));
         }
         let name =
-            sidecar_track(&self.meta.local().view(), &target.whole, target.owner, &sidecar)?.name;
+            sidecar_track(&self.meta.local().view(), &target.whole, Some(target.video), &sidecar)?
+                .name;
 
         check_no_worker_writes(asset)?;
         if !dry_run {
             call.audit(format!("{} {name}", asset.id));
-            Box::pin(add_sidecar(&*self.host, asset.id, target.owner, sidecar)).await?;
+            Box::pin(add_sidecar(&*self.host, asset.id, Some(target.video), sidecar)).await?;
         }
         Ok(vec![name])
     }
@@ -212,7 +212,8 @@ impl Library {
         picture: Bytes,
     ) -> Result<(), Failure> {
         let state = self.meta.read().await?;
-        let Target { shown: asset, owner, .. } = Target::find(&state.view(), &call.caller, video)?;
+        let Target { shown: asset, video: owner, .. } =
+            Target::find(&state.view(), &call.caller, video)?;
         if poster_codec(&picture).is_none() {
             return Err(Failure::new(ErrorCode::Invalid, "the poster must be JPEG, PNG or WebP")
                 .hint("send the raw image as the request body, not as a form"));
@@ -234,7 +235,7 @@ impl Library {
             details: TrackDetails::default(),
             artwork: None,
         };
-        Box::pin(add_sidecar(&*self.host, asset.id, owner, poster)).await
+        Box::pin(add_sidecar(&*self.host, asset.id, Some(owner), poster)).await
     }
 
     /// Opens a job that makes the tracks of a video anew from its original.
@@ -320,8 +321,6 @@ fn job_id(response: &Response) -> Option<u64> {
 /// A video whose tracks are to change.
 struct Target {
     video: VideoId,
-    /// The video that new tracks belong to. Until the upgrade is finished there is none, and they belong to the file.
-    owner: Option<VideoId>,
     /// Its asset with the tracks of all videos, and with only those of this one.
     whole: AssetRecord,
     shown: AssetRecord,
@@ -331,13 +330,7 @@ struct Target {
 
 impl Target {
     fn find(view: &View<'_>, caller: &Caller, name: &str) -> Result<Self, Failure> {
-        let has_owners = view.upgrade()?.is_current();
-        let video = if has_owners {
-            find_own_video(view, caller, name)?
-        } else {
-            find_own_content(view, caller, name)?
-        };
-
+        let video = find_own_video(view, caller, name)?;
         let whole = view
             .asset(video.asset)?
             .filter(|asset| asset.status == IngestStatus::Ready && video.trashed.is_none());
@@ -349,7 +342,6 @@ impl Target {
         let owners = view.track_owners(&whole)?;
         Ok(Self {
             video: video.id,
-            owner: has_owners.then_some(video.id),
             shown: owners.project(whole.clone(), video.id, HiddenTracks::Included),
             is_shared: view.videos_of(whole.id, 2)?.len() > 1,
             whole,
@@ -359,7 +351,7 @@ impl Target {
 
     /// Whether a track was made from a file that other videos have too. Such a picture stays beside the video's own.
     fn is_of_shared_file(&self, track: &str) -> bool {
-        self.owner.is_some() && self.is_shared && !self.owners.is_added(track)
+        self.is_shared && !self.owners.is_added(track)
     }
 
     /// Returns the command that removes a track. A picture may be named by its role.
@@ -374,9 +366,8 @@ impl Target {
 
         if !self.owners.is_added(&track) {
             find_own_content(view, caller, &self.video.to_string())?;
-        } else if let Some(video) = self.owner
-            && !self.owners.is_only_own(video, &track)
-        {
+        } else if !self.owners.is_only_own(self.video, &track) {
+            let video = self.video;
             return Ok(LibraryCommand::TrackOwnerSet { video, track, is_owner: false }.into());
         }
         Ok(Command::TrackRemove { asset: self.whole.id, track })

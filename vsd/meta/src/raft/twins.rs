@@ -70,11 +70,8 @@ impl TwinProbe {
             return Ok(());
         }
 
-        // A node of command version 25 does not tell its address.
         match self.poll(node, recorded, MOVE_TIMEOUT).await {
-            Some(answer) if !answer.addr.is_empty() && answer.addr != claimed => {
-                Err(running_elsewhere(node, recorded))
-            }
+            Some(answer) if answer.addr != claimed => Err(running_elsewhere(node, recorded)),
             _ => Ok(()),
         }
     }

@@ -63,7 +63,7 @@ pub async fn keep_checking(
     let checker = Checker { node, originals, bytes_per_s };
     let mut after = None;
     loop {
-        if encoder_host.workers().into_iter().min() != Some(node.node_id()) || !may_record(node) {
+        if encoder_host.workers().into_iter().min() != Some(node.node_id()) {
             node.idle(TURN_INTERVAL).await;
             continue;
         }
@@ -83,12 +83,6 @@ pub async fn keep_checking(
         after = page.last().copied();
         node.sleep(if page.is_empty() { node.timing().probe_retry } else { SCAN_PAUSE }).await;
     }
-}
-
-/// Whether the cluster has the command version that the result needs.
-fn may_record(node: &impl NodeHost) -> bool {
-    let needed = result(AssetId::default(), BTreeMap::new()).version();
-    node.local_state().view().refusal_of_version(needed).is_ok_and(|refusal| refusal.is_none())
 }
 
 fn result(asset: AssetId, found: BTreeMap<Hash, Mismatch>) -> Command {

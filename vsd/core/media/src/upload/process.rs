@@ -462,15 +462,8 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
     /// tracks.
     async fn require_original(&self) -> Result<(), AttemptError> {
         let upload = self.record.id;
-        let command =
-            Command::from(LibraryCommand::OriginalRequired { upload, ballot: self.ballot() });
-        if self.host.node().local_state().view().refusal_of_version(command.version())?.is_some() {
-            return Err(AttemptError::Rejected(rejected(
-                "a track had to be transcoded, so the original must be kept; upload the file without `--keep-original=false`",
-            )));
-        }
-
-        self.propose(command).await?;
+        let command = LibraryCommand::OriginalRequired { upload, ballot: self.ballot() };
+        self.propose(command.into()).await?;
         Err(AttemptError::NewBallot)
     }
 

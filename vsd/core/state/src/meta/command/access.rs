@@ -137,16 +137,6 @@ pub enum AccessCommand {
     },
 }
 
-impl AccessCommand {
-    pub(super) fn needs_version_26(&self) -> bool {
-        match self {
-            Self::TokenAdd(token) => token.needs_version_26(),
-            Self::LinksResume { .. } | Self::InvitationLogin { .. } => true,
-            _ => false,
-        }
-    }
-}
-
 /// Changes to an account. A field that is `None` stays as it is.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountChanges {

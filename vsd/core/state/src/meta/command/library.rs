@@ -27,10 +27,10 @@ use crate::meta::table::{
     edit_basis::EditBasis,
     folders::FolderRename,
     mismatch::TrackMismatch,
-    receipts::{Receipt, Received},
+    receipts::Receipt,
     sent::{FileReport, ReportKind, Sender, SentFile, SentName},
     sources::PurgedSource,
-    uploads::{Confinement, ListingRules},
+    uploads::ListingRules,
     watching::{Progress, ViewerId},
 };
 
@@ -175,26 +175,6 @@ pub enum LibraryCommand {
         asset: AssetId,
         camera: CameraTags,
     },
-}
-
-impl LibraryCommand {
-    pub(super) fn needs_version_26(&self) -> bool {
-        match self {
-            Self::ReceiptsAdd { receipts } => {
-                receipts.iter().any(|it| matches!(it.item, Received::Purged { .. }))
-            }
-            Self::ListingRulesSet { rules, .. } => rules.confinement == Some(Confinement::Purged),
-            Self::TrackOwnerSet { .. }
-            | Self::RemnantsErase { .. }
-            | Self::ErasureEnd { .. }
-            | Self::FilesNamed { .. }
-            | Self::PackIndexed { .. }
-            | Self::OriginalRequired { .. }
-            | Self::TracksChecked { .. }
-            | Self::CameraFound { .. } => true,
-            _ => false,
-        }
-    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -27,11 +27,7 @@ use vs_core::{
     },
     layout::{DesiredState, Layout, Scheme},
     manifest::Track,
-    media::{
-        details::{TrackDetails, TrackFlag},
-        index::IndexPage,
-        screen_text::SCREEN_TEXT,
-    },
+    media::{details::TrackDetails, index::IndexPage},
     version::PREVIOUS_VERSION,
 };
 use vs_library::naming::VideoFacts;
@@ -543,45 +539,7 @@ impl Command {
             Self::Batch { entries } => {
                 entries.iter().map(|entry| entry.command.version()).fold(PREVIOUS_VERSION, u32::max)
             }
-            _ if self.is_of_version_26() => 26,
-            // `VersionRaise` is new too, but it is what brings the cluster to the new version.
             _ => PREVIOUS_VERSION,
-        }
-    }
-
-    fn is_of_version_26(&self) -> bool {
-        match self {
-            Self::Access(command) => command.needs_version_26(),
-            Self::Restore(command) => match &**command {
-                RestoreCommand::Link(link) => link.needs_version_26(),
-                other => matches!(other, RestoreCommand::CloseVideo { .. }),
-            },
-            Self::Tier(command) => match &**command {
-                TierCommand::BackupSchedule { schedule: Some(schedule) } => {
-                    schedule.needs_version_26()
-                }
-                TierCommand::BackupTargetSet { .. }
-                | TierCommand::BackupTargetRemove { .. }
-                | TierCommand::BackupTargetEnded { .. } => true,
-                _ => false,
-            },
-            Self::Library(command) => command.needs_version_26(),
-            Self::UploadBegin(begin) => begin.facts.kept.is_some(),
-            Self::TrackCommit { video, track, .. } => {
-                video.is_some() || track.has_flag(TrackFlag::Hidden)
-            }
-            Self::OriginalStored { sidecars: tracks, .. }
-            | Self::Commit { tracks, .. }
-            | Self::CommitDerived { tracks, .. } => {
-                tracks.iter().any(|track| track.has_flag(TrackFlag::Hidden))
-            }
-            Self::TrackDescribe { details, .. } => details.flags.contains(&TrackFlag::Hidden),
-            Self::EncodeRequest { renditions, .. } => *renditions == [SCREEN_TEXT],
-            Self::SettingSet { name, .. } | Self::SettingReset { name } => {
-                matches!(name, SettingName::ScreenTextAuto | SettingName::DuplicatesAuto)
-            }
-            Self::BackupNote(backup) => backup.coverage.is_some() || backup.encryption.is_some(),
-            _ => false,
         }
     }
 

@@ -88,12 +88,6 @@ impl BackupSchedule {
         if is_target_name(&name) { name } else { "backup".to_owned() }
     }
 
-    /// Whether it has a key for a folder or a choice against encryption, which command version 25 does not know.
-    #[must_use]
-    pub fn needs_version_26(&self) -> bool {
-        self.is_clear_by_choice || (self.folder.is_some() && self.access.key.is_some())
-    }
-
     /// Whether both write to the same bucket, or to the same folder of one node.
     #[must_use]
     pub fn has_same_place(&self, other: &Self) -> bool {

@@ -199,16 +199,6 @@ impl TokenRecord {
         if self.is_plain { account.role.min(AccountRole::Editor) } else { account.role }
     }
 
-    /// Whether the token has a field that builds before command version 26 would drop.
-    #[must_use]
-    pub fn needs_version_26(&self) -> bool {
-        self.suspension.is_some()
-            || !self.withheld.is_empty()
-            || self.keeps_location
-            || self.is_plain
-            || self.grant == Grant::AppPassword
-    }
-
     /// Whether the token is a link that is neither revoked nor expired.
     #[must_use]
     pub fn is_open_link(&self, now_ms: u64) -> bool {

@@ -4,7 +4,7 @@ use vs_core::{
     error::ErrorCode,
     hash::Hash,
     id::{AccountId, NodeId},
-    version::{COMMAND_VERSION, PREVIOUS_VERSION},
+    version::COMMAND_VERSION,
 };
 
 use crate::meta::table::tokens::ShownAgain;
@@ -82,7 +82,7 @@ fn stamp_of(meta: &TestMeta, n: u8) -> Stamp {
 
 #[test]
 fn stamps_begin_with_the_upgrade() {
-    let mut meta = TestMeta::at_version(PREVIOUS_VERSION);
+    let mut meta = TestMeta::at_version(25);
     meta.upload(1, 1);
     meta.upload(2, 2);
     run(&mut meta, Command::VideoPurge { video: video_id(2) });
@@ -209,7 +209,7 @@ fn target_names(meta: &TestMeta) -> Vec<String> {
 
 #[test]
 fn another_place_adds_a_target_and_the_same_place_updates_it() {
-    let mut meta = TestMeta::at_version(PREVIOUS_VERSION);
+    let mut meta = TestMeta::at_version(25);
     run(&mut meta, TierCommand::BackupSchedule { schedule: Some(schedule("/mnt/USB")) });
     run(&mut meta, Command::VersionRaise { version: COMMAND_VERSION, skipped: [].into() });
 

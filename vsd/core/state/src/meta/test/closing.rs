@@ -1,6 +1,6 @@
 //! What somebody has closed stays closed: stopped links, repeated uploads, and logins by an invitation.
 
-use vs_core::{error::ErrorCode, hash::Hash, version::PREVIOUS_VERSION};
+use vs_core::{error::ErrorCode, hash::Hash};
 use vs_library::folder::FolderPath;
 
 use super::access::{account, secured};
@@ -87,13 +87,6 @@ fn with_link() -> TestMeta {
 
 fn suspension(meta: &TestMeta) -> Option<Suspension> {
     meta.view().token(LINK).expect("readable").expect("it exists").suspension
-}
-
-#[test]
-fn the_new_commands_need_version_26() {
-    for entry in entries() {
-        assert!(entry.command.version() > PREVIOUS_VERSION, "{entry:?}");
-    }
 }
 
 #[test]

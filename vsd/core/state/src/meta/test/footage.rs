@@ -4,7 +4,6 @@ use vs_core::{
     id::{AssetId, Ballot},
     manifest::ORIGINAL_TRACK,
     media::screen_text::SCREEN_TEXT,
-    version::PREVIOUS_VERSION,
 };
 
 use crate::{
@@ -88,7 +87,7 @@ fn an_upload_during_an_upgrade_stores_nothing_that_an_old_node_would_drop() {
     };
 
     let plain = SourceInfo { streams: vec![SourceStream::default()], ..SourceInfo::default() };
-    assert_eq!(stored_by(TestMeta::at_version(PREVIOUS_VERSION)), Some(plain));
+    assert_eq!(stored_by(TestMeta::at_version(25)), Some(plain));
     assert_eq!(stored_by(TestMeta::new()), Some(detailed_source()));
 }
 
