@@ -80,6 +80,8 @@ shift
 # Tests with real processes mostly wait, so several of them share a core.
 jobs=${VS_TEST_JOBS:-$(($(nproc) * 5 / 2))}
 target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
+# `vsctl verify` counts no library that is in memory, where /tmp is on many systems.
+[ "$(stat --file-system --format %T "${TMPDIR:-/tmp}")" != tmpfs ] || export TMPDIR=/var/tmp
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 

@@ -30,6 +30,7 @@ pub mod random;
 pub mod read;
 pub mod running_hash;
 pub mod score;
+pub mod site;
 pub mod state;
 pub mod stripe;
 pub mod subtitles;

@@ -21,7 +21,7 @@ use vs_core::{
     hash::Hash,
 };
 
-use crate::checksum::{has_content, length_and_hash};
+use crate::checksum::{ReadFrom, has_content, length_and_hash};
 
 /// What the file of a track has to hold.
 #[derive(Clone, Copy, Debug)]
@@ -106,8 +106,9 @@ pub fn sync_present(path: &Path) -> Result<(), Failure> {
 }
 
 pub async fn content_of(path: &Path) -> Result<Content, Failure> {
-    let (bytes, sha256) =
-        length_and_hash(path).await.map_err(|error| file_error(path, "read", &error))?;
+    let (bytes, sha256) = length_and_hash(path, ReadFrom::Cache)
+        .await
+        .map_err(|error| file_error(path, "read", &error))?;
     Ok(Content { bytes, sha256 })
 }
 

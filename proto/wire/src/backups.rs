@@ -26,6 +26,17 @@ impl v1::Sink {
     }
 }
 
+impl v1::BackupPresence {
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Present => "present",
+            Self::Away => "away",
+            Self::Missing => "missing",
+        }
+    }
+}
+
 impl v1::BackupStatus {
     /// Returns a line such as `usb 3 hours ago, 2 videos not in it`.
     #[must_use]
@@ -35,14 +46,23 @@ impl v1::BackupStatus {
             return format!("{name} has not finished a run");
         }
 
-        let ago = ago_in_words(Duration::from_millis(now_ms.saturating_sub(self.run_at_ms)));
+        let ago = |at_ms: u64| ago_in_words(Duration::from_millis(now_ms.saturating_sub(at_ms)));
+        let last_seen = ago(self.seen_at_ms);
+        if self.presence() == v1::BackupPresence::Missing {
+            return format!("{name} is missing, and was last seen {last_seen}");
+        }
+
         let state = match self.missing_videos {
             _ if self.is_damaged => "but it is damaged".to_owned(),
             Some(0) => "every video is in it".to_owned(),
             Some(count) => format!("{} not in it", counted(count, "video")),
             None => "its videos are unknown until its next run".to_owned(),
         };
-        format!("{name} {ago}, {state}")
+        let summary = format!("{name} {}, {state}", ago(self.run_at_ms));
+        if self.presence() == v1::BackupPresence::Away {
+            return format!("{summary}; not mounted, last seen {last_seen}");
+        }
+        summary
     }
 }
 

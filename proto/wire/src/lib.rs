@@ -29,6 +29,7 @@ mod kept;
 mod library;
 mod live;
 mod session;
+mod site;
 mod states;
 mod status;
 

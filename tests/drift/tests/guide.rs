@@ -98,6 +98,7 @@ const CASES: &[(&str, &str, End)] = &[
     ("kubectl", LIVE, End::Succeeds),
     ("vsctl backup verify", BACKUP, End::Succeeds),
     ("vsctl backup restore", BACKUP, End::Succeeds),
+    ("vsctl backup forget usb", "vsctl backup schedule $PWD/pocket --name usb", End::Succeeds),
     ("vsctl backup schedule /media", "mkdir -p usb", End::Succeeds),
     ("vsctl restore", "vsctl rm $ID", End::Succeeds),
     ("vsctl login 192.168.1.20:7400 --user", "", End::AsksForPassword),

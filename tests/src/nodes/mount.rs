@@ -2,6 +2,7 @@
 
 use std::{
     fs,
+    os::unix::fs::FileExt,
     path::{Path, PathBuf},
     process::Command,
 };
@@ -9,6 +10,9 @@ use std::{
 use nix::sys::statvfs::statvfs;
 
 use crate::{program, skip};
+
+/// The smallest block of ext4.
+const BLOCK_BYTES: usize = 1_024;
 
 /// A mounted file system; unmounted when dropped.
 #[derive(Debug)]
@@ -48,6 +52,45 @@ impl Mount {
             return None;
         }
         Some(Self(at.to_owned()))
+    }
+
+    /// Mounts a small ext4 at a new folder, as a USB disk or a card would be. `None` without the rights.
+    #[must_use]
+    pub fn disk(at: &Path) -> Option<Self> {
+        fs::create_dir(at).expect("the folder is created");
+        Self::on_loop_device(at, "64M", "ext4")
+    }
+
+    /// Takes a [disk](Self::disk) away, and leaves its empty mount point.
+    pub fn unplug(&self) {
+        program::run(program::bare("umount").arg(&self.0)).ok();
+    }
+
+    pub fn plug_in(&self) {
+        let script = r#"mount -o loop "$0.img" "$0""#;
+        program::run(program::bare("sh").args(["-c", script]).arg(&self.0)).ok();
+    }
+
+    /// Flips a bit of a file on a [disk](Self::disk) behind the kernel's back, so that the page cache keeps the earlier bytes.
+    /// The file must be longer than 1 KiB. Copies of it on that disk are damaged too.
+    pub fn flip_bit_below_cache(&self, file: &Path) {
+        program::run(program::bare("sync").arg("--file-system").arg(&self.0)).ok();
+        let bytes = fs::read(file).expect("the file is read");
+        let block_of_file =
+            &bytes[(bytes.len() - 1) / BLOCK_BYTES * BLOCK_BYTES - BLOCK_BYTES..][..BLOCK_BYTES];
+
+        let image_path = self.0.with_added_extension("img");
+        let image = fs::read(&image_path).expect("the image is read");
+        let blocks = (0..).step_by(BLOCK_BYTES).zip(image.chunks(BLOCK_BYTES));
+        let image_file =
+            fs::File::options().write(true).open(image_path).expect("the image is opened");
+        for (offset, _) in blocks.filter(|(_, block)| *block == block_of_file) {
+            image_file.write_all_at(&[block_of_file[0] ^ 1], offset).expect("the image is written");
+        }
+        assert!(
+            fs::read(file).expect("the file is read") == bytes,
+            "the page cache hides the damage"
+        );
     }
 
     /// Mounts a pool of one branch at a new folder. `None` without mergerfs or FUSE.

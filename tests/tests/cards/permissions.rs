@@ -42,15 +42,16 @@ fn files_are_for_editors_and_no_link_serves_them() {
         vsctl(&ben, &command).exits(5);
     }
     vsctl(&ben, "verify trip --copies 1").exits(9).says(&[
-        "missing     trip/a.gpx",
-        "missing     trip/notes.txt",
-        "1 of 3",
+        "missing     trip/a.gpx\n",
+        "missing     trip/a.mp4: only another account has it",
+        "missing     trip/notes.txt\n",
+        "0 of 3",
     ]);
     must(&ben, "download --folder Trip --to out --as-uploaded");
     assert_eq!(ben.shell("ls out").out().trim(), "a.mp4");
 
     must(&ana, &format!("video viewers {id} --nobody"));
-    vsctl(&ben, "verify trip --copies 1").exits(9).says(&["missing     trip/a.mp4", "0 of 3"]);
+    vsctl(&ben, "verify trip --copies 1").exits(9).says(&["missing     trip/a.mp4\n", "0 of 3"]);
 
     // The export of an account has its files, and another account reads them back under new ids.
     must(&ana, "export exported");

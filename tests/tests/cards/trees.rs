@@ -115,5 +115,5 @@ fn no_damage_passes_verify() {
     let mut chunks = tools.items(&["chunk", "ls", text(&rows[rng.index(rows.len())]["stored_in"])]);
     chunks.dedup_by_key(|chunk| chunk["hash"].clone());
     chunks.iter().for_each(|chunk| flip_bit_on_disk(tools, chunk));
-    vsctl(tools, "verify tree").exits(9).says(&["on 1 disk"]);
+    vsctl(tools, "verify tree").exits(9).says(&["on 1 disk", "found a damaged copy of"]);
 }

@@ -22,13 +22,9 @@ fn one_disk_is_one_copy_until_a_backup_on_another_has_the_files() {
     must(tools, "backup verify beside");
     vsctl(tools, "verify card")
         .exits(9)
-        .says(&["12 of 12 files are intact, on 1 disk; 12 have fewer than 2"]);
+        .says(&["Do not erase: 12 files have fewer than 2 independent copies; 12 of 12 files are intact, on 1 disk"]);
 
-    let mount_point = node.work_dir().join("usb");
-    fs::create_dir(&mount_point).expect("it is created");
-    let Some(usb) = Mount::on_loop_device(&mount_point, "64M", "ext4") else {
-        return;
-    };
+    let Some(usb) = Mount::disk(&node.work_dir().join("usb")) else { return };
     let backup = usb.path().join("backup").display().to_string();
     must(tools, &format!("backup create {backup}"));
     must(tools, &format!("backup verify {backup}"));
@@ -44,6 +40,19 @@ fn one_disk_is_one_copy_until_a_backup_on_another_has_the_files() {
         .ok();
     vsctl(tools, &format!("backup verify {backup}")).exits_nonzero();
     vsctl(tools, "verify card").exits(9);
+}
+
+#[test]
+fn a_closed_pipe_does_not_turn_a_refusal_into_success() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    write_file(&tools.home().join("a.mp4"), "a");
+
+    let mut verify = tools.command("vsctl");
+    let (reader, writer) = std::io::pipe().expect("a pipe is made");
+    drop(reader);
+    let status = verify.args(["verify", "a.mp4"]).stdout(writer).status().expect("it runs");
+    assert_eq!(status.code(), Some(9));
 }
 
 #[test]
@@ -91,7 +100,7 @@ fn nothing_to_read_is_no_success() {
 
     vsctl(tools, "verify card unmounted --copies 1")
         .fails(5, "VS-E0501")
-        .says(&["no files in unmounted"]);
+        .says(&["no files in unmounted", "Do not erase: nothing was verified"]);
     vsctl(tools, "verify nowhere --copies 1").fails(5, "VS-E0501");
 
     tools.shell("mkdir card/locked && chmod 0 card/locked && ln -s gone card/link").ok();

@@ -14,7 +14,7 @@ use crate::recovery::support::doctor_check;
 /// Runs its arguments with the `/dev` of `PrivateDevices=yes`, and without `/sys/dev`, which Podman hides.
 const SANDBOX: &str = r#"mount -t tmpfs tmpfs /sys/dev && mount -t tmpfs tmpfs /dev &&
     mknod -m 666 /dev/null c 1 3 && mknod -m 666 /dev/urandom c 1 9 && exec "$@""#;
-const SAME_DISK: &str = "is on the same disk as the data";
+const SAME_DISK: &str = "is on the same disk as the library, so a disk failure";
 
 fn shell(folder: &Path, script: &str) {
     run(bare("sh").args(["-ec", script]).current_dir(folder)).ok();

@@ -48,7 +48,7 @@ fn a_backup_whose_disk_is_not_mounted_is_not_begun_anew() {
     let tools = node.tools();
     store(tools, 1);
     tools.shell("mkdir usb").ok();
-    vsctl(tools, "backup create usb/films").ok().says(&["same disk as the data of n1"]);
+    vsctl(tools, "backup create usb/films").ok().says(&["same disk as the library"]);
 
     // The mount point is an empty folder.
     tools.shell("mv usb unplugged && mkdir usb").ok();

@@ -1,11 +1,19 @@
 //! What a library knows of one backup and of its own recoveries, and what it is told in return.
 
+use std::time::Duration;
+
 use vs_client::rpc;
 use vs_core::error::Failure;
 use vs_wire::v1;
 use vsctl_base::context::Context;
 
-use crate::format::contents::{Header, Incarnation};
+use crate::{
+    format::contents::{Header, Incarnation},
+    medium::files::Medium,
+};
+
+/// How long a library that may not be there is waited for.
+pub(crate) const LIBRARY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The library's side of the backup at one place.
 #[derive(Debug)]
@@ -68,6 +76,25 @@ pub(crate) async fn note(backup: v1::KnownBackup, context: &Context) {
     if let Err(failure) = context.query(backup, rpc!(backup.note_backup)).await {
         context.ui.message(&format!("! cannot record this for `vsctl doctor`: {}", failure.what));
     }
+}
+
+/// Tells the library what was found at the place of a backup. The library may be far away, and hears only operators, so a
+/// failure is ignored.
+pub(crate) async fn report(reading: v1::BackupReading, context: &Context) {
+    if !context.dry_run {
+        let reported = context.query(reading, rpc!(backup.observe_backup));
+        drop(tokio::time::timeout(LIBRARY_TIMEOUT, reported).await);
+    }
+}
+
+/// Tells the library that there is no backup at this place.
+pub(crate) async fn report_absence(medium: &Medium, context: &Context) {
+    let reading = v1::BackupReading {
+        place: medium.place.clone(),
+        location: Some(medium.location()),
+        found: None,
+    };
+    report(reading, context).await;
 }
 
 #[cfg(test)]

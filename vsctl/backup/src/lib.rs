@@ -10,6 +10,7 @@
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a test that cannot go on should say where"))]
 
 pub mod claim;
+pub mod copies;
 pub mod create;
 pub mod export;
 pub mod extract;
@@ -18,6 +19,8 @@ pub mod group;
 mod joined;
 pub mod known;
 pub mod medium;
+pub mod placement;
+pub mod read;
 pub mod report;
 pub mod restore;
 pub mod selection;

@@ -1,6 +1,6 @@
 //! Reads a whole backup. It needs no cluster.
 
-use std::{collections::BTreeSet, time::Duration};
+use std::collections::BTreeSet;
 
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -18,14 +18,22 @@ use crate::{
         rows::LINKS,
         tables::Tables,
     },
-    known::{self, BackupRegistration},
-    medium::files::damaged_or_missing,
+    known::{self, BackupRegistration, LIBRARY_TIMEOUT},
+    medium::{files::damaged_or_missing, place::BackupPlace},
     report::{Outcome, Report, Status},
     tables::save::{shortfall, summary},
 };
 
-/// How long a library that may not be there is waited for.
-const LIBRARY_TIMEOUT: Duration = Duration::from_secs(5);
+/// Opens a backup from its medium, and not from the page cache. If it is not there, the library is told.
+pub async fn open(place: &BackupPlace, context: &Context) -> Result<Backup, Failure> {
+    let medium = place.open().await?;
+    if !Backup::exists(&medium) {
+        known::report_absence(&medium, context).await;
+    }
+
+    medium.evict_documents()?;
+    Backup::open(medium)
+}
 
 /// Verifies every file. Returns what is damaged or missing, if anything is.
 pub async fn run(

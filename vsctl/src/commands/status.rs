@@ -68,7 +68,7 @@ row! {
         notes: Vec<String> = answer.notes.clone(),
         age_ms: Option<u64> = answer.age_ms,
         space: SpaceRow = SpaceRow::new(answer, answer.space.unwrap_or_default()),
-        /// For operators: the backups that are in use, the most recent first.
+        /// For operators: the known backups, the most recent first.
         backups: Vec<BackupRow> = answer.backups.iter().map(BackupRow::new).collect(),
     }
 }
@@ -78,9 +78,12 @@ row! {
         name: String = backup.name.clone(),
         place: String = backup.place.clone(),
         last_run_at: Option<Timestamp> = timestamp(backup.run_at_ms),
-        /// How many videos it does not have. Null if that is not known, or if it is damaged.
+        /// How many videos it does not have. Null if that is not known, or if it is damaged or missing.
         missing_videos: Option<u64> = backup.missing_videos,
         damaged: bool = backup.is_damaged,
+        /// `present`, `away` if its disk was not mounted, or `missing` if the disk was there without it.
+        presence: &'static str = backup.presence().name(),
+        last_seen_at: Option<Timestamp> = timestamp(backup.seen_at_ms),
     }
 }
 

@@ -1,4 +1,4 @@
-//! Hashes local files, and has the library read what it stores of them.
+//! Hashes local files as their medium has them, and has the library read what it stores of them.
 //!
 //! Invariant: every file gets an answer, and one that was not read on both sides is never intact.
 
@@ -16,7 +16,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
 };
-use vs_export::checksum::length_and_hash_with_progress;
+use vs_export::checksum::{ReadFrom, length_and_hash_with_progress};
 use vs_library::kept::{FILES_MAX, path::KeptPath};
 use vs_wire::{failure_from_status, v1};
 use vsctl_base::{context::Context, ui::ProgressTask};
@@ -32,12 +32,27 @@ pub struct VerifiedFile {
 
 #[derive(Debug)]
 pub enum Outcome {
-    Checked { bytes: u64, sha256: Hash, check: v1::FileCheck },
+    Checked { bytes: u64, sha256: Hash, check: Box<v1::FileCheck> },
     Unreadable(io::Error),
 }
 
-/// Returns an answer for each file, in their order. The library checks some while later ones are hashed.
-pub async fn verify(paths: Vec<PathBuf>, context: &Context) -> Result<Vec<VerifiedFile>, Failure> {
+impl VerifiedFile {
+    /// Returns the library's answer, if that has found the file intact.
+    #[must_use]
+    pub fn intact_check(&self) -> Option<&v1::FileCheck> {
+        match &self.outcome {
+            Outcome::Checked { check, .. } if check.state() == v1::FileState::Intact => Some(check),
+            Outcome::Checked { .. } | Outcome::Unreadable(_) => None,
+        }
+    }
+}
+
+/// Sends an answer for each file to `checked`, in their order. The library checks some while later ones are hashed.
+pub async fn verify(
+    paths: Vec<PathBuf>,
+    checked: mpsc::UnboundedSender<VerifiedFile>,
+    context: &Context,
+) -> Result<(), Failure> {
     let reporter = context.ui.progress_reporter();
     let size = |path: &PathBuf| path.metadata().map_or(0, |file| file.len());
     let total = paths.iter().map(size).sum();
@@ -55,21 +70,23 @@ pub async fn verify(paths: Vec<PathBuf>, context: &Context) -> Result<Vec<Verifi
 
     let check_all = async {
         let mut pages = hashed.ready_chunks(FILES_MAX);
-        let mut files = Vec::new();
         while let Some(mut page) = pages.next().await {
             check_page(&mut page, &checking, context).await?;
-            files.append(&mut page);
+            for file in page {
+                // The receiver, too, goes away only after a failure.
+                let _ = checked.unbounded_send(file);
+            }
         }
-        Ok(files)
+        Ok(())
     };
 
-    try_join(hash_all, check_all).await.map(|((), files)| files)
+    try_join(hash_all, check_all).await.map(drop)
 }
 
 /// Returns a file that is yet to be checked, or one that cannot be read.
 async fn hash_file(path: PathBuf, progress: &Progress) -> VerifiedFile {
     let outcome = match hash_unchanged(&path, progress.clone()).await {
-        Ok((bytes, sha256)) => Outcome::Checked { bytes, sha256, check: v1::FileCheck::default() },
+        Ok((bytes, sha256)) => Outcome::Checked { bytes, sha256, check: Box::default() },
         Err(error) => Outcome::Unreadable(error),
     };
     VerifiedFile { path, outcome }
@@ -82,7 +99,8 @@ async fn hash_unchanged(path: &Path, progress: Progress) -> io::Result<(u64, Has
     }
 
     let (bytes, sha256) =
-        length_and_hash_with_progress(path, move |bytes| progress.add(bytes)).await?;
+        length_and_hash_with_progress(path, ReadFrom::Medium, move |bytes| progress.add(bytes))
+            .await?;
 
     let after = path.metadata()?;
     if after.len() != bytes || after.modified()? != before.modified()? {
@@ -106,7 +124,7 @@ async fn check_page(
         request
             .files
             .push(v1::LocalFile { path: name.as_str().to_owned(), sha256: sha256.0.to_vec() });
-        answers.push((*bytes, check));
+        answers.push((*bytes, &mut **check));
     }
 
     let mut checks = check_files(request, context).await?;

@@ -88,7 +88,7 @@ impl OperationsService {
         let checks = cluster_checks::run(&health, &self.node, call, false).await;
 
         let (state, catalog) = self.node.meta.catalog().await?;
-        let listed_ms = state.view().notes()?.backup_listed_ms;
+        let listed_ms = state.view().notes()?.last_backup().map(|last| last.listed_ms);
         Ok(Overview {
             safety: Safety::of(&health, &catalog, listed_ms, wall_ms()),
             checks: checks.into_iter().map(Check::into_wire).collect(),

@@ -21,6 +21,8 @@ pub struct AdminService {
     pub node: NodeId,
     /// When this node became ready.
     pub started_ms: u64,
+    /// Whether `vsd dev` has started this node, so that its chunks count as no copy.
+    pub is_throwaway: bool,
     /// True once the daemon stops. Streams then end, or they would keep their connections open.
     pub shutdown: watch::Receiver<bool>,
     pub meta: Meta,

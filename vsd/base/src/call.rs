@@ -107,19 +107,3 @@ impl Call {
         self.with_origin(CommandOrigin::Node)
     }
 }
-
-/// Whether an address cannot be reached from the internet.
-pub fn is_private(ip: IpAddr) -> bool {
-    match ip.to_canonical() {
-        IpAddr::V4(ip) => {
-            // VPNs such as Tailscale use the range of RFC 6598.
-            let is_shared = matches!(ip.octets(), [100, 64..128, ..]);
-            ip.is_private()
-                || ip.is_loopback()
-                || ip.is_link_local()
-                || ip.is_documentation()
-                || is_shared
-        }
-        IpAddr::V6(ip) => ip.is_loopback() || ip.is_unique_local() || ip.is_unicast_link_local(),
-    }
-}

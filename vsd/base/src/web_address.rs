@@ -7,11 +7,11 @@ use std::{
 
 use axum::http::Uri;
 use nix::{ifaddrs::getifaddrs, net::if_::InterfaceFlags};
-use vs_client::cli::flags::is_loopback;
+use vs_client::cli::{addresses::is_private, flags::is_loopback};
 use vs_core::token::Secret;
 
 use crate::{
-    call::{Call, is_private},
+    call::Call,
     config::Config,
     system::{REACHABLE_HOST, host_name},
 };

@@ -9,7 +9,8 @@ use std::{
 
 use serde::Serialize;
 use tokio::net::UdpSocket;
-use vsd_base::{boxed, call::is_private, config::Config, web_address::WebAddress};
+use vs_client::cli::addresses::is_private;
+use vsd_base::{boxed, config::Config, web_address::WebAddress};
 use vsd_meta::Meta;
 
 use crate::{

@@ -1,11 +1,18 @@
 //! What a running node tells the leader of itself with each heartbeat.
 
 use std::{
+    collections::BTreeSet,
     sync::{Arc, OnceLock, Weak},
     time::Instant,
 };
 
-use vs_client::{cli::file_system::FailureDomains, connect::traffic};
+use vs_client::{
+    cli::{
+        addresses::own_addresses,
+        site::{site_of_path, site_of_servers},
+    },
+    connect::traffic,
+};
 use vs_core::unit::millis;
 use vs_wire::v1;
 use vsd_access::local_users::{LOCAL_USERS_CHECK, LocalUsers};
@@ -52,7 +59,7 @@ pub(super) fn local_node_info(
     let whisper = Whisper::new(config);
     let tesseract = Tesseract::new(&config.media);
     let store = store.clone();
-    let data_dir_names = FailureDomains::of(&config.node.data_dir).names();
+    let data_dir_site = site_of_path(&config.node.data_dir);
     let reserve = reserve.clone();
     let started = Instant::now();
 
@@ -81,6 +88,9 @@ pub(super) fn local_node_info(
         let (faults, warnings) = disk_findings.iter().partition(|finding| finding.is_fault());
         let sentences =
             |findings: Vec<&v1::DiskFinding>| findings.iter().map(|it| it.what.clone()).collect();
+        let mut sites = BTreeSet::from([data_dir_site.clone(), site_of_servers(own_addresses())]);
+        sites.extend(store.dirs().iter().map(|dir| dir.site().clone()));
+
         let report = v1::NodeReport {
             activity: Some(activity),
             disks: Some(disks),
@@ -104,13 +114,7 @@ pub(super) fn local_node_info(
             rtmp_server: presence.rtmp_server(),
             viewers: presence.viewers(),
             has_viewers: usage.get().and_then(Weak::upgrade).is_some_and(|it| it.has_viewers()),
-            file_systems: store
-                .dirs()
-                .iter()
-                .flat_map(|dir| dir.file_systems())
-                .chain(&data_dir_names)
-                .cloned()
-                .collect(),
+            sites: sites.into_iter().map(Into::into).collect(),
             ..v1::NodeReport::default()
         };
         v1::NodeInfo {

@@ -17,7 +17,8 @@ use vs_core::error::{ErrorCode, Exit, Failure};
 use vsd_access::{logins::Logins, switch};
 use vsd_admin::erasure;
 use vsd_admin::{
-    doctor::failed_checks, node::Node, service::FailedChecks, upgrade::timer::UpgradeTimer,
+    backup::placement::keep_judging_backups, doctor::failed_checks, node::Node,
+    service::FailedChecks, upgrade::timer::UpgradeTimer,
 };
 use vsd_base::{
     config::{Config, RememberedAddresses, node_spec},
@@ -377,6 +378,7 @@ impl RunningNode {
             disk_manager: disk_manager.clone(),
             uploader: uploader.clone(),
             shutdown: closed,
+            is_throwaway: faults.is_some(),
             host,
             chunks,
             key,
@@ -525,6 +527,7 @@ fn spawn_background(
         tokio::spawn(node.tiers.clone().keep_snapshots()),
         tokio::spawn(node.tiers.clone().keep_checking_versions()),
         tokio::spawn(node.backups.clone().keep_backing_up(config.clone())),
+        tokio::spawn(keep_judging_backups(meta.clone())),
         tokio::spawn(node.reader.tiers.clone().keep_cache_current()),
         tokio::spawn(sorting::keep_sorting(node.store.clone(), meta.timing().disk_sorting)),
         // This builds the catalog before somebody waits for it.

@@ -48,6 +48,8 @@ pub(super) struct Parts {
     pub(super) reporters: Reporters,
     /// True once the daemon stops.
     pub(super) shutdown: watch::Receiver<bool>,
+    /// Whether `vsd dev` has started the node.
+    pub(super) is_throwaway: bool,
 }
 
 /// Returns the services, and the tasks that encode, which need an orderly stop.
@@ -67,6 +69,7 @@ pub(super) fn start_services(
         repairer,
         uploader,
         shutdown,
+        is_throwaway,
     } = parts;
     let id = meta.node();
 
@@ -89,6 +92,7 @@ pub(super) fn start_services(
     let admin = AdminService {
         node: id,
         started_ms: wall_ms(),
+        is_throwaway,
         shutdown: shutdown.clone(),
         meta: meta.clone(),
         store: store.clone(),

@@ -29,8 +29,9 @@ pub(super) const UPLOADS: [&str; 7] = [
 ];
 /// The routes that wait by their nature, as uploads do, so that their durations say nothing about
 /// the node.
-pub(super) const LONG: [&str; 12] = [
+pub(super) const LONG: [&str; 13] = [
     "GET /uploads/*",
+    "/vs.v1.Backup/ReadBackup",
     "/vs.v1.Files/CheckFiles",
     "/vs.v1.Clips/MakeClip",
     "POST /videos/*/clips",

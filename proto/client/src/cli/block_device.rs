@@ -23,10 +23,11 @@ const ATTRIBUTE_BYTES_MAX: usize = 64 << 10;
 /// A line of `/proc/self/mounts`.
 #[derive(Debug)]
 pub struct Mount {
-    source: String,
+    pub(super) source: String,
     point: PathBuf,
     /// The type of its file system.
     pub kind: String,
+    options: String,
 }
 
 impl Mount {
@@ -49,6 +50,7 @@ impl Mount {
                 source: fields.next()?,
                 point: fields.next()?.into(),
                 kind: fields.next()?,
+                options: fields.next()?,
             })
         };
         let mut mounts: Vec<_> = lines.lines().filter_map(parse).collect();
@@ -71,6 +73,27 @@ impl Mount {
     #[must_use]
     pub fn is_on_network(&self) -> bool {
         NETWORK_FILE_SYSTEMS.contains(&self.kind.as_str())
+    }
+
+    /// Returns the host that serves a network share. A share of 9p has none: it comes from the host of this virtual machine.
+    pub(super) fn server(&self) -> Option<&str> {
+        if !self.is_on_network() || self.kind == "9p" {
+            return None;
+        }
+        if let Some(address) =
+            self.options.split(',').find_map(|option| option.strip_prefix("addr="))
+        {
+            return Some(address);
+        }
+
+        // The source is `//HOST/SHARE` or `[USER@]HOST:PATH`, with an IPv6 address in brackets.
+        let source = self.source.trim_start_matches('/');
+        let login = source.split('/').next()?;
+        let host = login.rsplit('@').next()?;
+        match host.strip_prefix('[') {
+            Some(bracketed) => bracketed.split(']').next(),
+            None => host.split(':').next(),
+        }
     }
 
     /// The directories that a mergerfs pool joins. `None` if only a part of the pool is mounted here.
@@ -198,6 +221,26 @@ mod tests {
         assert_eq!(device_named(&root, "/dev/sda2"), Some(root.join("sda2")));
         assert_eq!(device_named(&root, "/dev/mapper/home"), Some(root.join("dm-3")));
         assert_eq!(device_named(&root, "/dev/root"), None);
+    }
+
+    #[test]
+    fn the_server_of_a_share_is_found_in_its_options_or_its_source() {
+        for (kind, source, options, server) in [
+            ("nfs4", "nas:/backup", "rw,clientaddr=192.0.2.9,addr=192.0.2.5", Some("192.0.2.5")),
+            ("cifs", "//nas/backup", "rw", Some("nas")),
+            ("fuse.sshfs", "ana@nas:films@2026", "rw", Some("nas")),
+            ("fuse.sshfs", "ana@[2001:db8::1]:/films", "rw", Some("2001:db8::1")),
+            ("9p", "drvfs", "rw,aname=drvfs", None),
+            ("ext4", "/dev/sda1", "rw", None),
+        ] {
+            let mount = Mount {
+                source: source.to_owned(),
+                point: PathBuf::new(),
+                kind: kind.to_owned(),
+                options: options.to_owned(),
+            };
+            assert_eq!(mount.server(), server, "{source}");
+        }
     }
 
     #[test]

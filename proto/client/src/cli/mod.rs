@@ -1,5 +1,6 @@
 //! What the command lines of all programs share: flags, configuration file, exit codes, man pages.
 
+pub mod addresses;
 pub mod block_device;
 pub(crate) mod choice;
 pub mod completion;
@@ -8,7 +9,6 @@ pub mod direct_io;
 pub mod docs;
 pub mod error_codes;
 pub(crate) mod exit;
-pub mod file_system;
 pub mod flags;
 pub(crate) mod hints;
 pub mod local_files;
@@ -19,7 +19,9 @@ pub mod rename;
 pub(crate) mod resolve;
 pub mod secret_file;
 pub mod secret_output;
+pub mod site;
 pub mod supervised;
+pub mod uncached;
 pub mod wrap;
 
 pub use choice::{ColorWhen, Origin, OutputFormat, ProgressWhen, Setting};

@@ -1,11 +1,14 @@
-//! What `vsd` and the `vsctl` that it starts for the nightly backup agree on.
+//! What `vsd` and the `vsctl` that it starts to make or read a scheduled backup agree on.
 //!
 //! The daemon sets [`SUPERVISOR_VARIABLE`], and keeps the child's standard input open. The child
 //! ends when that is closed, as it is when the daemon dies. If it fails, the last line of its
 //! standard output is the failure as JSON.
 
+use base64::{Engine, engine::general_purpose::STANDARD};
+use prost::Message;
 use serde::{Deserialize, Serialize};
 use vs_core::error::{ErrorCode, Failure};
+use vs_wire::v1;
 
 /// The environment variable in which a supervisor passes the cluster id. An earlier `vsctl` would reject a flag for this.
 pub const SUPERVISOR_VARIABLE: &str = "VSCTL_SUPERVISOR";
@@ -37,6 +40,19 @@ pub fn decode_failure(output: &[u8]) -> Option<Failure> {
         hint,
         may_have_applied: false,
     })
+}
+
+/// Returns the output of `vsctl backup read`: the message in base64, on one line.
+#[must_use]
+pub fn encode_reading(reading: &v1::BackupReading) -> String {
+    STANDARD.encode(reading.encode_to_vec()) + "\n"
+}
+
+/// Reads what [`encode_reading`] has written.
+#[must_use]
+pub fn decode_reading(output: &[u8]) -> Option<v1::BackupReading> {
+    let bytes = STANDARD.decode(output.trim_ascii()).ok()?;
+    v1::BackupReading::decode(&bytes[..]).ok()
 }
 
 #[cfg(test)]

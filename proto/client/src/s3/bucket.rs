@@ -22,6 +22,7 @@ use vs_core::{
         BucketSpec, ListedObject, ObjectPage, RequestRetries, Store, StoreError, StoreFuture,
     },
     error::{ErrorCode, Failure},
+    site::Site,
     sync::lock,
 };
 
@@ -29,7 +30,7 @@ use super::{
     credentials::Credentials,
     transport::{Transport, broken, unwrapped},
 };
-use crate::outbound::http::HttpClient;
+use crate::{cli::site::site_of_bucket, outbound::http::HttpClient};
 
 /// For how long requests are retried while a person waits to hear whether the settings are right.
 pub const SHORT_RETRY_TIMEOUT: Duration = Duration::from_secs(4);
@@ -79,6 +80,11 @@ impl Bucket {
 
         let s3 = builder.build().map_err(|error| invalid("invalid S3 settings").because(error))?;
         Ok(Self { spec: spec.clone(), endpoint, s3, transport })
+    }
+
+    #[must_use]
+    pub fn spec(&self) -> &BucketSpec {
+        &self.spec
     }
 
     /// A whole object, or `None` if it is missing.
@@ -242,6 +248,16 @@ pub fn list_all<'a>(
             }
         }
     })
+}
+
+/// Finds the hardware beneath a bucket, by where its server's name leads from this machine.
+///
+/// # Errors
+/// When the address or the region cannot be right.
+pub fn site_of(spec: &BucketSpec) -> Result<Site, Failure> {
+    let url = url_of_bucket(spec)?;
+    let server = url.authority().ok_or_else(|| invalid("invalid S3 server URL"))?;
+    Ok(site_of_bucket(server, &spec.place.bucket))
 }
 
 fn url_of_bucket(BucketSpec { place, url, region, .. }: &BucketSpec) -> Result<Uri, Failure> {

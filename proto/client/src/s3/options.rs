@@ -16,7 +16,7 @@ use crate::cli::secret_file::read_short_text;
 // The options that say how a store is reached. A doc comment would replace the help of commands.
 // Beside `--credentials-file <FILE>` there is room for 47 characters. If any option of a command has
 // a longer help, clap gives each option two lines, and the help no longer fits one screen.
-#[derive(Args, Debug, Default, PartialEq)]
+#[derive(Args, Clone, Debug, Default, PartialEq)]
 pub struct StoreOptions {
     /// Server: http[s]://HOST[:PORT] [default: AWS]
     #[arg(long)]
@@ -46,6 +46,12 @@ impl StoreOptions {
         }
         self.region.get_or_insert_with(|| bucket.region.clone());
         authorities_pem.clone_into(&mut self.known_authorities_pem);
+    }
+
+    /// Whether the server was named, by `--url` or by [`Self::fill_from`].
+    #[must_use]
+    pub fn has_url(&self) -> bool {
+        self.url.is_some()
     }
 
     /// Whether a file or the environment has credentials.

@@ -56,6 +56,65 @@ pub struct Tag {
     #[prost(string, tag = "2")]
     pub value: ::prost::alloc::string::String,
 }
+/// The hardware beneath a folder or a bucket. Its names are opaque, and hold only until that machine restarts.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Site {
+    /// Sites with a common name are on one machine.
+    #[prost(string, repeated, tag = "1")]
+    pub machine: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "2")]
+    pub devices: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(enumeration = "site::Kind", tag = "3")]
+    pub kind: i32,
+}
+/// Nested message and enum types in `Site`.
+pub mod site {
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Kind {
+        /// It may be on any disk of its machine.
+        Unidentified = 0,
+        Identified = 1,
+        /// Its owner has declared that it is stored elsewhere, although this machine serves it.
+        DeclaredRemote = 2,
+        /// It does not outlast a restart: memory, or the library of `vsd dev`.
+        Volatile = 3,
+    }
+    impl Kind {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unidentified => "KIND_UNIDENTIFIED",
+                Self::Identified => "KIND_IDENTIFIED",
+                Self::DeclaredRemote => "KIND_DECLARED_REMOTE",
+                Self::Volatile => "KIND_VOLATILE",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "KIND_UNIDENTIFIED" => Some(Self::Unidentified),
+                "KIND_IDENTIFIED" => Some(Self::Identified),
+                "KIND_DECLARED_REMOTE" => Some(Self::DeclaredRemote),
+                "KIND_VOLATILE" => Some(Self::Volatile),
+                _ => None,
+            }
+        }
+    }
+}
 /// How fresh a read must be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -2104,6 +2163,9 @@ pub struct Reclaim {
     pub files: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(uint64, tag = "5")]
     pub file_count: u64,
+    /// Whether a backup had the video before that backup was found missing or damaged.
+    #[prost(bool, tag = "6")]
+    pub may_remain_in_backup: bool,
 }
 /// A unique prefix of at least 3 characters of the id, the whole id, the exact title, or the name of the file.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2651,9 +2713,6 @@ pub struct NodeReport {
     /// How many watch each live stream here, by the number of its asset.
     #[prost(map = "uint64, uint64", tag = "9")]
     pub viewers: ::std::collections::HashMap<u64, u64>,
-    /// Opaque names of the file systems that hold its data, so that a backup can tell if it lies on one.
-    #[prost(string, repeated, tag = "10")]
-    pub file_systems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// The state of the node's metadata journal, if it keeps one.
     #[prost(message, optional, tag = "11")]
     pub journal: ::core::option::Option<JournalReport>,
@@ -2679,6 +2738,9 @@ pub struct NodeReport {
     pub reads_screens: bool,
     #[prost(bool, tag = "20")]
     pub has_vision: bool,
+    /// Where its data is, and what its machine serves, so that a backup can tell if it is lost with them.
+    #[prost(message, repeated, tag = "21")]
+    pub sites: ::prost::alloc::vec::Vec<Site>,
 }
 /// Something that is wrong with one chunk directory.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -7407,6 +7469,9 @@ pub struct SetBackupScheduleRequest {
     /// By default a new target is named after its folder or bucket. To turn one off, it is needed if there are several.
     #[prost(string, tag = "6")]
     pub name: ::prost::alloc::string::String,
+    /// The backup is stored elsewhere, although a machine of the library serves it.
+    #[prost(bool, tag = "7")]
+    pub is_remote: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BackupSchedule {
@@ -8625,6 +8690,11 @@ pub struct BackupStatus {
     /// Whether its last check has found damage.
     #[prost(bool, tag = "5")]
     pub is_damaged: bool,
+    #[prost(enumeration = "BackupPresence", tag = "6")]
+    pub presence: i32,
+    /// When it was last found. 0 if that is not known.
+    #[prost(uint64, tag = "7")]
+    pub seen_at_ms: u64,
 }
 /// One thing that is wrong with the cluster.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9402,6 +9472,9 @@ pub struct DirChunkStates {
     /// With `deep`: the name of its disk on its machine. Empty if that is not known.
     #[prost(string, tag = "3")]
     pub disk: ::prost::alloc::string::String,
+    /// With `deep`.
+    #[prost(message, optional, tag = "4")]
+    pub site: ::core::option::Option<Site>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetCareRequest {
@@ -9522,6 +9595,38 @@ pub struct CareRun {
     /// Whether it ran to completion.
     #[prost(bool, tag = "8")]
     pub whole: bool,
+}
+/// What was found when a backup was last looked for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum BackupPresence {
+    Present = 0,
+    /// Its disk was not mounted.
+    Away = 1,
+    /// Its disk was mounted, or its bucket answered, but the backup was not there.
+    Missing = 2,
+}
+impl BackupPresence {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Present => "BACKUP_PRESENCE_PRESENT",
+            Self::Away => "BACKUP_PRESENCE_AWAY",
+            Self::Missing => "BACKUP_PRESENCE_MISSING",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "BACKUP_PRESENCE_PRESENT" => Some(Self::Present),
+            "BACKUP_PRESENCE_AWAY" => Some(Self::Away),
+            "BACKUP_PRESENCE_MISSING" => Some(Self::Missing),
+            _ => None,
+        }
+    }
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -14789,17 +14894,118 @@ pub struct KnownBackup {
     /// As in Tier.
     #[prost(bool, tag = "5")]
     pub keeps_versions: bool,
-    /// Whether the backup's folder is on one of the library's own disks.
-    #[prost(bool, tag = "6")]
-    pub is_on_own_disk: bool,
-    /// Whether it may be, because its disk or one of the library is not identified.
-    #[prost(bool, tag = "7")]
-    pub is_disk_unknown: bool,
     /// Absent if the videos that it has are not known.
     #[prost(message, optional, tag = "8")]
     pub coverage: ::core::option::Option<BackupCoverage>,
     #[prost(enumeration = "BackupEncryption", tag = "9")]
     pub encryption: i32,
+    /// Absent until a run has reported it.
+    #[prost(message, optional, tag = "10")]
+    pub location: ::core::option::Option<BackupLocation>,
+    #[prost(enumeration = "BackupIndependence", tag = "11")]
+    pub independence: i32,
+}
+/// How a backup was reached. It has no secret.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BackupLocation {
+    /// The name of the machine that has reached it.
+    #[prost(string, tag = "1")]
+    pub host: ::prost::alloc::string::String,
+    /// For a folder: the top of its file system, or of the one in which it would be created.
+    #[prost(string, tag = "2")]
+    pub mount_point: ::prost::alloc::string::String,
+    /// For a bucket. Empty for AWS.
+    #[prost(string, tag = "3")]
+    pub url: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub region: ::prost::alloc::string::String,
+    /// Its owner has declared that it is stored elsewhere, although a machine of the library serves it.
+    #[prost(bool, tag = "5")]
+    pub is_remote: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LocateBackupsRequest {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct LocatedBackups {
+    /// The most recently used first.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<LocatedBackup>,
+    /// The disks of all nodes, and what their machines serve.
+    #[prost(message, repeated, tag = "2")]
+    pub library_sites: ::prost::alloc::vec::Vec<Site>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LocatedBackup {
+    /// The name of its schedule, or else its place.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub place: ::prost::alloc::string::String,
+    /// Whether a node reads it, through ReadBackup.
+    #[prost(bool, tag = "3")]
+    pub is_scheduled: bool,
+    #[prost(bool, tag = "4")]
+    pub is_encrypted: bool,
+    /// Absent until a run has reported it. That of a scheduled backup has no `url`.
+    #[prost(message, optional, tag = "5")]
+    pub location: ::core::option::Option<BackupLocation>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ReadBackupRequest {
+    #[prost(string, tag = "1")]
+    pub place: ::prost::alloc::string::String,
+    /// At most 1,000. Those that the caller does not own are left out, unless it is an operator.
+    #[prost(message, repeated, tag = "2")]
+    pub originals: ::prost::alloc::vec::Vec<SavedOriginal>,
+    /// The node records nothing, and starts no repair.
+    #[prost(bool, tag = "3")]
+    pub dry_run: bool,
+    /// Another node has passed the request on.
+    #[prost(bool, tag = "4")]
+    pub is_forwarded: bool,
+}
+/// The original of a video or of a pack.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedOriginal {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(bytes = "vec", tag = "2")]
+    pub sha256: ::prost::alloc::vec::Vec<u8>,
+}
+/// What was found at the place of a backup just now.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BackupReading {
+    #[prost(string, tag = "1")]
+    pub place: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub location: ::core::option::Option<BackupLocation>,
+    /// Absent if there is no backup.
+    #[prost(message, optional, tag = "3")]
+    pub found: ::core::option::Option<FoundBackup>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FoundBackup {
+    /// The library that it belongs to. Empty if it has lost its header.
+    #[prost(string, tag = "1")]
+    pub cluster_id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub site: ::core::option::Option<Site>,
+    /// The originals that were read whole. One that is in neither list was never saved there.
+    #[prost(message, repeated, tag = "3")]
+    pub intact: ::prost::alloc::vec::Vec<SavedOriginal>,
+    #[prost(message, repeated, tag = "4")]
+    pub damaged: ::prost::alloc::vec::Vec<SavedOriginal>,
+    /// If any is damaged: how many videos of the backup are known to be so.
+    #[prost(uint64, tag = "5")]
+    pub damaged_videos: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ForgetBackupRequest {
+    /// The name of its schedule, or its place.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub dry_run: bool,
 }
 /// A backup has the videos that were outside the trash at this position, with these exceptions.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -14931,6 +15137,41 @@ impl VideoVerdict {
             "VIDEO_VERDICT_ADD" => Some(Self::Add),
             "VIDEO_VERDICT_ADD_CLOSED" => Some(Self::AddClosed),
             "VIDEO_VERDICT_REMOVED" => Some(Self::Removed),
+            _ => None,
+        }
+    }
+}
+/// Whether a backup survives the loss of the library's disks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum BackupIndependence {
+    Independent = 0,
+    /// It is on a machine of the library, and a disk there is not identified.
+    Unknown = 1,
+    SharedDevice = 2,
+    /// It is in memory.
+    Volatile = 3,
+}
+impl BackupIndependence {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Independent => "BACKUP_INDEPENDENCE_INDEPENDENT",
+            Self::Unknown => "BACKUP_INDEPENDENCE_UNKNOWN",
+            Self::SharedDevice => "BACKUP_INDEPENDENCE_SHARED_DEVICE",
+            Self::Volatile => "BACKUP_INDEPENDENCE_VOLATILE",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "BACKUP_INDEPENDENCE_INDEPENDENT" => Some(Self::Independent),
+            "BACKUP_INDEPENDENCE_UNKNOWN" => Some(Self::Unknown),
+            "BACKUP_INDEPENDENCE_SHARED_DEVICE" => Some(Self::SharedDevice),
+            "BACKUP_INDEPENDENCE_VOLATILE" => Some(Self::Volatile),
             _ => None,
         }
     }
@@ -15228,6 +15469,93 @@ pub mod backup_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "NoteBackup"));
             self.inner.unary(req, path, codec).await
         }
+        /// Says how to reach each backup, and what a backup has to be independent of.
+        pub async fn locate_backups(
+            &mut self,
+            request: impl tonic::IntoRequest<super::LocateBackupsRequest>,
+        ) -> std::result::Result<tonic::Response<super::LocatedBackups>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Backup/LocateBackups",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Backup", "LocateBackups"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Has the node that makes a scheduled backup read originals from it, with the keys that it has.
+        pub async fn read_backup(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReadBackupRequest>,
+        ) -> std::result::Result<tonic::Response<super::BackupReading>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/ReadBackup");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "ReadBackup"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Reports what a client has found at the place of a backup.
+        pub async fn observe_backup(
+            &mut self,
+            request: impl tonic::IntoRequest<super::BackupReading>,
+        ) -> std::result::Result<
+            tonic::Response<super::NoteBackupResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Backup/ObserveBackup",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Backup", "ObserveBackup"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Forgets a backup, and turns its schedule off. It deletes no files.
+        pub async fn forget_backup(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ForgetBackupRequest>,
+        ) -> std::result::Result<tonic::Response<super::LocatedBackup>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Backup/ForgetBackup",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "ForgetBackup"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Returns the position of the log, for a backup to record. It fails if the position that the backup has recorded shows
         /// that the library was rolled back. A sole voter then stops until it is recovered.
         pub async fn check_backup_position(
@@ -15319,6 +15647,29 @@ pub mod backup_server {
             tonic::Response<super::NoteBackupResponse>,
             tonic::Status,
         >;
+        /// Says how to reach each backup, and what a backup has to be independent of.
+        async fn locate_backups(
+            &self,
+            request: tonic::Request<super::LocateBackupsRequest>,
+        ) -> std::result::Result<tonic::Response<super::LocatedBackups>, tonic::Status>;
+        /// Has the node that makes a scheduled backup read originals from it, with the keys that it has.
+        async fn read_backup(
+            &self,
+            request: tonic::Request<super::ReadBackupRequest>,
+        ) -> std::result::Result<tonic::Response<super::BackupReading>, tonic::Status>;
+        /// Reports what a client has found at the place of a backup.
+        async fn observe_backup(
+            &self,
+            request: tonic::Request<super::BackupReading>,
+        ) -> std::result::Result<
+            tonic::Response<super::NoteBackupResponse>,
+            tonic::Status,
+        >;
+        /// Forgets a backup, and turns its schedule off. It deletes no files.
+        async fn forget_backup(
+            &self,
+            request: tonic::Request<super::ForgetBackupRequest>,
+        ) -> std::result::Result<tonic::Response<super::LocatedBackup>, tonic::Status>;
         /// Returns the position of the log, for a backup to record. It fails if the position that the backup has recorded shows
         /// that the library was rolled back. A sole voter then stops until it is recovered.
         async fn check_backup_position(
@@ -15741,6 +16092,182 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = NoteBackupSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/LocateBackups" => {
+                    #[allow(non_camel_case_types)]
+                    struct LocateBackupsSvc<T: Backup>(pub Arc<T>);
+                    impl<
+                        T: Backup,
+                    > tonic::server::UnaryService<super::LocateBackupsRequest>
+                    for LocateBackupsSvc<T> {
+                        type Response = super::LocatedBackups;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::LocateBackupsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::locate_backups(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = LocateBackupsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/ReadBackup" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReadBackupSvc<T: Backup>(pub Arc<T>);
+                    impl<T: Backup> tonic::server::UnaryService<super::ReadBackupRequest>
+                    for ReadBackupSvc<T> {
+                        type Response = super::BackupReading;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReadBackupRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::read_backup(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReadBackupSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/ObserveBackup" => {
+                    #[allow(non_camel_case_types)]
+                    struct ObserveBackupSvc<T: Backup>(pub Arc<T>);
+                    impl<T: Backup> tonic::server::UnaryService<super::BackupReading>
+                    for ObserveBackupSvc<T> {
+                        type Response = super::NoteBackupResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::BackupReading>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::observe_backup(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ObserveBackupSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/ForgetBackup" => {
+                    #[allow(non_camel_case_types)]
+                    struct ForgetBackupSvc<T: Backup>(pub Arc<T>);
+                    impl<
+                        T: Backup,
+                    > tonic::server::UnaryService<super::ForgetBackupRequest>
+                    for ForgetBackupSvc<T> {
+                        type Response = super::LocatedBackup;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ForgetBackupRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::forget_backup(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ForgetBackupSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -19175,7 +19702,7 @@ pub struct CheckFilesRequest {
     #[prost(bool, tag = "2")]
     pub dry_run: bool,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct FileCheck {
     /// The file's index in the request.
     #[prost(uint32, tag = "1")]
@@ -19188,20 +19715,31 @@ pub struct FileCheck {
     /// Why it is not intact, if the state does not say all.
     #[prost(string, tag = "4")]
     pub note: ::prost::alloc::string::String,
-    /// One more than the number of disks that it can lose now. A tier counts as one disk.
+    /// One more than the number of disks that it can lose now. A tier counts as one disk. Memory and the library of
+    /// `vsd dev` do not count, so it is 0 there.
     #[prost(uint32, tag = "5")]
     pub library_copies: u32,
     #[prost(bool, tag = "6")]
     pub is_striped: bool,
     #[prost(bool, tag = "7")]
     pub is_in_tier: bool,
-    /// The backups that have it, have passed their last check, and share no disk with the library. Only an operator gets
-    /// their names.
-    #[prost(string, repeated, tag = "8")]
-    pub backups: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// All its independent copies.
-    #[prost(uint32, tag = "9")]
-    pub copies: u32,
+    /// The SHA-256 and the length of the holder's original, which is what a backup has of it.
+    #[prost(bytes = "vec", tag = "10")]
+    pub holder_sha256: ::prost::alloc::vec::Vec<u8>,
+    #[prost(uint64, tag = "11")]
+    pub holder_bytes: u64,
+    /// Where the copies are that were counted.
+    #[prost(message, repeated, tag = "12")]
+    pub sites: ::prost::alloc::vec::Vec<Site>,
+    /// The places of the backups whose runs have saved the holder. None of them was read.
+    #[prost(string, repeated, tag = "13")]
+    pub saved_to: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The name of the account that holds it, if that is not the caller. Only an operator gets such a file.
+    #[prost(string, tag = "14")]
+    pub owner: ::prost::alloc::string::String,
+    /// Whether a copy was found damaged, although the others are intact. The nodes repair it.
+    #[prost(bool, tag = "15")]
+    pub has_damaged_copy: bool,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]

@@ -1,6 +1,11 @@
-//! `vsctl verify` of a card against `sha256sum`, with the node on the same machine and the files in the page cache.
+//! `vsctl verify` of a card against `sha256sum`, with the node on the same machine. Both read the card from its disk.
 
-use std::{fs, process::Command};
+use std::{
+    fs::{self, File},
+    process::Command,
+};
+
+use vs_client::cli::uncached::evict;
 
 use crate::{
     commands::{seconds_of, vsctl},
@@ -21,11 +26,14 @@ pub(crate) fn measure(run: &mut Run<'_>) -> BenchResult<()> {
     let (ours, theirs) = run_alternating(
         run.rounds,
         |_| seconds_of(vsctl(&node, "verify --copies 1")?.arg(&card)),
-        |_| seconds_of(Command::new("sha256sum").args(&files)),
+        |_| {
+            files.iter().try_for_each(|file| evict(&File::open(file)?))?;
+            seconds_of(Command::new("sha256sum").args(&files))
+        },
     )?;
 
     let amount = megabytes_in(&card)?;
-    let what = &format!("verify a card of {amount:.0} MB");
+    let what = &format!("verify a cold card of {amount:.0} MB");
     run.row(
         &Comparison { what, amount, unit: "MB/s", peer: "sha256sum", ratio_min: 1.0 },
         &ours,

@@ -180,7 +180,8 @@ pub(super) const PRINT: &str = "
 
 /// These make one change, or hand their work to a node as one request or job, and report its result.
 pub(super) const ONE_STEP: &str = "
-    backup claim, backup schedule, chat mode, chat mute, chat post, chat rm, chat unmute,
+    backup claim, backup forget, backup schedule,
+    chat mode, chat mute, chat post, chat rm, chat unmute,
     cluster accept-size, cluster secure, cluster transfer, cluster upgrade finish, cluster verify,
     compact pause, compact resume, compact start, compact stop, config set, config unset,
     context accept, context add, context rm, context use, disk add, disk drain, disk mirror,

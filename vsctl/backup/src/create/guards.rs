@@ -1,16 +1,13 @@
 //! The checks that keep a run of `create` from harming a backup, or from making one in vain.
 
-use std::{cmp::Reverse, collections::BTreeSet, path::Path};
+use std::collections::BTreeSet;
 
-use vs_client::{
-    cli::file_system::{DiskSharing, FailureDomains},
-    rpc,
-};
+use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::{NodeId, VideoId},
+    id::VideoId,
     limit::PAGE_ITEMS_MAX,
-    text::{counted, sanitize},
+    text::counted,
 };
 use vs_json::filter::Filter;
 use vs_wire::v1;
@@ -38,33 +35,6 @@ pub(crate) fn check_not_gone(folder: &Medium, library: &BackupRegistration) -> R
     Err(Failure::new(ErrorCode::Conflict, format!("the backup in {} is missing", folder.place))
         .because("this library was backed up there before; nothing was written")
         .hint("mount its disk, or add `--new` to start a new backup there"))
-}
-
-/// Warns of a folder that would be lost together with a disk of the library, or might be.
-pub async fn warn_if_on_own_disk(folder: &Path, context: &Context) -> Result<DiskSharing, Failure> {
-    let domains = FailureDomains::of(folder);
-    let nodes = context.status().await?.nodes;
-    let compared = nodes.iter().filter_map(|node| {
-        Some((domains.sharing_with(&node.report.as_ref()?.file_systems), Reverse(NodeId(node.id))))
-    });
-    let Some((sharing, Reverse(node))) = compared.max() else { return Ok(DiskSharing::Separate) };
-
-    let folder = folder.display();
-    let warning = match sharing {
-        DiskSharing::Separate => return Ok(sharing),
-        DiskSharing::Unknown => {
-            format!(
-                "! cannot tell if {folder} is on the same disk as the data of {node}; make sure that it is not"
-            )
-        }
-        DiskSharing::Shared => {
-            format!(
-                "! {folder} is on the same disk as the data of {node}, so a disk failure would lose both"
-            )
-        }
-    };
-    context.ui.message(&sanitize(&warning));
-    Ok(sharing)
 }
 
 /// A recovered library may be older than its backup, and would replace newer details by its own.

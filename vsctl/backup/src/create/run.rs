@@ -2,7 +2,6 @@
 
 use std::{collections::BTreeSet, time::SystemTime};
 
-use vs_client::cli::file_system::DiskSharing;
 use vs_client::{
     rpc,
     s3::versions::{EXPIRE_VERSIONS, KEEPS_VERSIONS},
@@ -37,6 +36,7 @@ use crate::{
         files::Medium,
         place::{BackupPlace, WriteLock},
     },
+    placement::warn_if_dependent,
     report::{Outcome, Report, Status},
     tables::save::{save_all, save_audit_log},
 };
@@ -57,6 +57,8 @@ pub struct CreateOptions {
     pub heal: bool,
     /// Whether another backup may be begun where one is gone.
     pub new: bool,
+    /// Whether the user declares that the place is on other hardware, although a machine of the library serves it.
+    pub remote: bool,
     pub keep_days: Option<u16>,
     pub keep_months: Option<u16>,
 }
@@ -66,6 +68,11 @@ pub async fn open_locked(
     options: &CreateOptions,
     context: &Context,
 ) -> Result<(Medium, Option<WriteLock>), Failure> {
+    if let Some(folder) = options.place.as_folder()
+        && !Backup::exists(&folder)
+    {
+        known::report_absence(&folder, context).await;
+    }
     options.place.check(options.sse)?;
     if options.as_files && options.place.key_file.is_some() {
         return Err(Failure::new(
@@ -138,6 +145,9 @@ impl<'a> Update<'a> {
         // It is fetched again under the lock, since another run may have ended after the first check.
         let library = BackupRegistration::fetch(&medium.place, context).await?;
         let began = SystemTime::now();
+        if options.verify {
+            medium.evict_documents()?;
+        }
         let mut backup =
             if Backup::exists(&medium) { Backup::open(medium)? } else { Backup::empty(medium) };
 
@@ -173,16 +183,16 @@ impl<'a> Update<'a> {
             salvage::remove_unfinished(&backup);
         }
 
-        let sharing = if backup.medium.is_bucket() {
-            DiskSharing::Separate
-        } else {
-            guards::warn_if_on_own_disk(&backup.root, context).await?
-        };
+        let location = location_of(&backup.medium, library.backup.as_ref(), options.remote);
+        let site = backup.medium.site()?;
+        let site = if location.is_remote { site.declared_remote() } else { site };
+        let independence = warn_if_dependent(&backup.medium.place, &site, context).await?;
+
         let mut update = Self::begin(backup, library.backup, has_quorum, options, context)?;
         update.began = began;
         update.unhealed = unhealed;
-        update.known.is_on_own_disk = sharing == DiskSharing::Shared;
-        update.known.is_disk_unknown = sharing == DiskSharing::Unknown;
+        update.known.location = Some(location);
+        update.known.set_independence(independence.into());
         Box::pin(update.copy_library(tables, &library.tables, report)).await.map_err(
             |failure| match failure.code {
                 ErrorCode::NoSpace => {
@@ -520,6 +530,21 @@ impl<'a> Update<'a> {
             known::note(known, self.context).await;
         }
     }
+}
+
+/// A declaration that the backup is remote holds for later runs, as long as they reach it in the same way.
+fn location_of(
+    medium: &Medium,
+    known: Option<&v1::KnownBackup>,
+    is_declared: bool,
+) -> v1::BackupLocation {
+    let location = medium.location();
+    let was_declared = known.and_then(|known| known.location.as_ref()).is_some_and(|earlier| {
+        earlier.is_remote
+            && earlier.url == location.url
+            && earlier.mount_point == location.mount_point
+    });
+    v1::BackupLocation { is_remote: is_declared || was_declared, ..location }
 }
 
 fn encryption_of(Backup { medium, header, .. }: &Backup) -> v1::BackupEncryption {

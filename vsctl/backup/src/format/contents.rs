@@ -520,6 +520,31 @@ impl Backup {
         Ok(backup)
     }
 
+    /// Reads only the header of an unlisted backup. Returns `None` if there is no backup.
+    pub(crate) async fn open_header(medium: Medium) -> Result<Option<Self>, Failure> {
+        let own = medium.root.join(OWN);
+        medium.refresh(&own.join(HEADER_FILE)).await?;
+        if !medium.exists(&own.join(HEADER_FILE)) {
+            medium.refresh(&own.join("videos")).await?;
+        }
+        if !Self::exists(&medium) {
+            return Ok(None);
+        }
+
+        let header = Self::read_header(&medium)?;
+        Ok(Some(Self { header, ..Self::empty(medium) }))
+    }
+
+    /// Reads one record from the medium. Returns `None` if the backup has never had the video.
+    pub(crate) async fn fetch_record(&self, id: VideoId) -> Result<Option<Record>, Failure> {
+        let path = self.record_path(id);
+        self.medium.refresh(&path).await?;
+        if !self.medium.exists(&path) && !self.header.videos.contains(&id) {
+            return Ok(None);
+        }
+        read_record(self, &path).map(Some)
+    }
+
     /// A backup that has records but no header gets an empty one, since the videos do not depend on
     /// it.
     fn read_header(medium: &Medium) -> Result<Header, Failure> {

@@ -39,6 +39,17 @@ impl Reading {
         read_checked(backup, &backup.own_path(FILE), KEY).unwrap_or_default()
     }
 
+    /// Has the next run read these videos of an unlisted backup, and replace what is damaged. Returns how many are noted now.
+    pub(crate) async fn add_damaged(backup: &Backup, videos: BTreeSet<VideoId>) -> u64 {
+        drop(backup.medium.refresh(&backup.own_path(FILE)).await);
+        let mut reading = Self::read(backup);
+        reading.damaged.extend(videos);
+
+        // If the disk is read-only, the library knows of more damage than this file, and the next run then reads everything.
+        drop(reading.save(backup).await);
+        reading.damaged.len() as u64
+    }
+
     pub(crate) async fn save(&self, backup: &Backup) -> Result<(), Failure> {
         write_checked(backup, &backup.own_path(FILE), KEY, self, FileMode::Usual).await
     }

@@ -47,26 +47,41 @@ impl BucketFiles {
         bucket: Bucket,
         key: Option<StorageKey>,
     ) -> Result<Self, Failure> {
-        let listed = list_all(&bucket, "", usize::MAX, RETRY_TIMEOUT).await?;
-        let sizes: BTreeMap<_, _> =
-            listed.into_iter().map(|object| (root.join(object.key), object.bytes)).collect();
-        let is_document = |path: &&PathBuf| {
-            path.starts_with(root.join(OWN)) && path.extension().is_some_and(|it| it == "json")
-        };
-        let documents: Vec<_> = sizes.keys().filter(is_document).cloned().collect();
+        let files = Self::unlisted(root, bucket, key);
+        files.load("", usize::MAX).await?;
+        Ok(files)
+    }
 
-        let files = Self {
+    /// Returns a bucket that seems empty until its files are [loaded](Self::load).
+    pub(crate) fn unlisted(root: &Path, bucket: Bucket, key: Option<StorageKey>) -> Self {
+        Self {
             bucket,
             key,
             root: root.to_owned(),
-            sizes: Mutex::new(sizes),
+            sizes: Mutex::default(),
             documents: Mutex::default(),
-        };
-        stream::iter(documents)
-            .map(Ok)
-            .try_for_each_concurrent(DOCUMENTS_AT_ONCE, |path| files.fetch_document(path))
-            .await?;
-        Ok(files)
+        }
+    }
+
+    /// Learns the sizes of the first `count_max` objects whose keys begin with `start`, and reads the JSON files among them.
+    pub(crate) async fn load(&self, start: &str, count_max: usize) -> Result<(), Failure> {
+        let listed = list_all(&self.bucket, start, count_max, RETRY_TIMEOUT).await?;
+
+        let mut documents = Vec::new();
+        for object in listed.into_iter().take(count_max) {
+            let path = self.root.join(object.key);
+            if path.starts_with(self.root.join(OWN))
+                && path.extension().is_some_and(|it| it == "json")
+            {
+                documents.push(path.clone());
+            }
+            lock(&self.sizes).insert(path, object.bytes);
+        }
+
+        let fetches = stream::iter(documents).map(Ok);
+        Ok(fetches
+            .try_for_each_concurrent(DOCUMENTS_AT_ONCE, |path| self.fetch_document(path))
+            .await?)
     }
 
     pub(crate) fn key_of(&self, path: &Path) -> String {

@@ -7,18 +7,24 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use nix::unistd::gethostname;
 use tempfile::NamedTempFile;
 use tokio::task::block_in_place;
-use vs_client::s3::backup_marker::BACKUP_HEADER_KEY;
+use vs_client::{
+    cli::site::{mount_point_of, site_of_path},
+    s3::{backup_marker::BACKUP_HEADER_KEY, bucket::site_of},
+};
 use vs_core::{
     cipher::StorageKey,
     error::{ErrorCode, Failure},
     hash::Hash,
+    site::Site,
 };
 use vs_export::{
     checksum::has_content,
     written_files::{Content, file_error},
 };
+use vs_wire::v1;
 use vsctl_transfer::download::fetch::TrackSource;
 
 use super::{
@@ -74,6 +80,49 @@ impl Medium {
     /// What a track with this hash is named by.
     pub(crate) fn name_for(&self, hash: Hash) -> Hash {
         self.key().map_or(hash, |key| key.pseudonym(hash))
+    }
+
+    /// Fetches what is now at a path of an [unlisted](super::place::BackupPlace::open_unlisted) backup, so that it is not read from a cache.
+    /// For a folder of a bucket, that is its first file.
+    pub(crate) async fn refresh(&self, path: &Path) -> Result<(), Failure> {
+        match self.bucket() {
+            Some(bucket) => bucket.load(&bucket.key_of(path), 1).await,
+            None => block_in_place(|| folder::evict_if_present(path)),
+        }
+    }
+
+    /// Makes the next read of each JSON file come from the disk. Tracks are always read from there.
+    pub(crate) fn evict_documents(&self) -> Result<(), Failure> {
+        if self.is_bucket() {
+            return Ok(());
+        }
+        block_in_place(|| folder::evict_documents(&self.root))
+    }
+
+    /// Returns the hardware that it is on now.
+    pub(crate) fn site(&self) -> Result<Site, Failure> {
+        block_in_place(|| match self.bucket() {
+            Some(files) => site_of(files.bucket.spec()),
+            None => Ok(site_of_path(&self.root)),
+        })
+    }
+
+    /// Describes how this process reaches it.
+    pub(crate) fn location(&self) -> v1::BackupLocation {
+        let host = gethostname().unwrap_or_default().to_string_lossy().into_owned();
+        let Some(files) = self.bucket() else {
+            let mount_point =
+                mount_point_of(&self.root).unwrap_or_default().to_string_lossy().into_owned();
+            return v1::BackupLocation { host, mount_point, ..Default::default() };
+        };
+
+        let spec = files.bucket.spec();
+        v1::BackupLocation {
+            host,
+            url: spec.url.clone(),
+            region: spec.region.clone(),
+            ..Default::default()
+        }
     }
 
     pub(crate) fn exists(&self, path: &Path) -> bool {

@@ -12,6 +12,7 @@ use std::{
 use vs_client::cli::{
     failure_from_chain,
     local_files::{create_folders, folder_of, inherit_owner, sync_name},
+    uncached::evict,
 };
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -89,6 +90,26 @@ pub(crate) fn entries(dir: &Path) -> Result<Vec<PathBuf>, Failure> {
     Ok(paths)
 }
 
+/// Drops a file from the page cache. One that cannot be opened is left to its reader, which says why.
+pub(super) fn evict_if_present(path: &Path) -> Result<(), Failure> {
+    match File::open(path) {
+        Ok(file) if path.is_file() => {
+            evict(&file).map_err(|error| file_error(path, "read", &error))
+        }
+        Ok(_) | Err(_) => Ok(()),
+    }
+}
+
+/// Drops the header, the records, the history and the tables of a backup from the page cache.
+pub(super) fn evict_documents(root: &Path) -> Result<(), Failure> {
+    for folder in ["", "videos", "history", "tables"] {
+        for path in entries(&root.join(OWN).join(folder)).unwrap_or_default() {
+            evict_if_present(&path)?;
+        }
+    }
+    Ok(())
+}
+
 pub(crate) fn remove_if_present(path: &Path) -> Result<(), Failure> {
     match fs::remove_file(path) {
         Err(error) if error.kind() != ErrorKind::NotFound => {
@@ -114,7 +135,7 @@ pub(crate) async fn store_track(dest: &Path, source: TrackSource<'_>) -> Result<
         resume: true,
         force: true,
         part_suffix: &part_suffix,
-        verification: Verification::WholeFile,
+        verification: Verification::ReadBack,
     };
     to_file(source, dest, mode).await.map_err(|error| failure_from_chain(error.chain()))
 }

@@ -30,7 +30,7 @@ use super::{
 };
 
 /// Where a backup is, and what opens it.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct BackupPlace {
     /// A folder, or `s3://BUCKET/PREFIX`.
     pub dir: PathBuf,
@@ -77,6 +77,16 @@ impl BackupPlace {
     }
 
     pub async fn open(&self) -> Result<Medium, Failure> {
+        let medium = self.open_unlisted().await?;
+        if let Storage::Bucket(files) = &medium.storage {
+            files.load("", usize::MAX).await?;
+        }
+        Ok(medium)
+    }
+
+    /// Opens the place without listing a bucket, which takes a request for each video. The caller has to
+    /// [refresh](Medium::refresh) each path that it reads.
+    pub(crate) async fn open_unlisted(&self) -> Result<Medium, Failure> {
         let bucket = self.bucket(false)?;
         let key = self.read_key()?;
         let Some(bucket) = bucket else {
@@ -89,7 +99,7 @@ impl BackupPlace {
         if let Some(marker) = bucket.backup_marker().await? {
             marker.check_key(id_of(key.as_ref()).as_deref())?;
         }
-        self.in_bucket(bucket, key).await
+        self.in_bucket(BucketFiles::unlisted(&self.dir, bucket, key))
     }
 
     /// A dry run writes nothing, and takes no lock.
@@ -110,7 +120,8 @@ impl BackupPlace {
         };
         let lock =
             if context.dry_run { None } else { Some(Box::new(BucketLock::take(&bucket).await?)) };
-        Ok((self.in_bucket(bucket, key).await?, lock.map(WriteLock::Bucket)))
+        let files = BucketFiles::open(&self.dir, bucket, key).await?;
+        Ok((self.in_bucket(files)?, lock.map(WriteLock::Bucket)))
     }
 
     fn open_folder_to_write(
@@ -247,12 +258,12 @@ impl BackupPlace {
         }
     }
 
-    async fn in_bucket(&self, bucket: Bucket, key: Option<StorageKey>) -> Result<Medium, Failure> {
+    fn in_bucket(&self, files: BucketFiles) -> Result<Medium, Failure> {
         Ok(Medium {
             root: self.dir.clone(),
             arguments: self.arguments(),
             place: self.dir.to_string_lossy().parse::<Place>()?.to_string(),
-            storage: Storage::Bucket(Box::new(BucketFiles::open(&self.dir, bucket, key).await?)),
+            storage: Storage::Bucket(Box::new(files)),
         })
     }
 }

@@ -7,6 +7,7 @@ use std::{
 };
 
 use tokio::task::block_in_place;
+use vs_client::cli::uncached::evict;
 use vs_core::{
     cipher::{StorageKey, TAG_BYTES},
     error::Failure,
@@ -102,6 +103,9 @@ impl SealedFolder {
     ) -> Result<bool, Failure> {
         let Ok(mut file) = File::open(path) else { return Ok(false) };
         if !file.metadata().is_ok_and(|file| file.len() == sealed_bytes(content.bytes)) {
+            return Ok(false);
+        }
+        if evict(&file).is_err() {
             return Ok(false);
         }
 

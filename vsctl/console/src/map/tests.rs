@@ -120,7 +120,7 @@ impl Census {
             chunks.dirs.push(v1::DirChunkStates {
                 dir: id,
                 states: chunks.states.clone(),
-                disk: String::new(),
+                ..Default::default()
             });
         }
         node.report = Some(v1::NodeReport {

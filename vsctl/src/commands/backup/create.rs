@@ -24,7 +24,7 @@ Examples:
   vsctl backup create /media/usb/films
   vsctl backup create s3://films/backup --key-file backup.key
 
-The backup remembers --as-files, --keep-days and --keep-months for later runs.
+Later runs remember --as-files, --remote, --keep-days and --keep-months.
 Without --verify, each run checks only some of the files in the backup.";
 
 /// Back up videos, details, settings and accounts incrementally
@@ -54,6 +54,9 @@ pub(crate) struct CreateArgs {
     /// Start a new backup if the old one is missing
     #[arg(long)]
     new: bool,
+    /// It is on other hardware, but served locally
+    #[arg(long)]
+    remote: bool,
     /// Keep daily backups for N days [default: 31]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(..=3_660))]
     keep_days: Option<u16>,
@@ -79,6 +82,7 @@ async fn run_locked(args: CreateArgs, app: &App) -> anyhow::Result<Exit> {
         heal,
         prune,
         new,
+        remote,
         keep_days,
         keep_months,
     } = args;
@@ -92,6 +96,7 @@ async fn run_locked(args: CreateArgs, app: &App) -> anyhow::Result<Exit> {
         verify,
         heal,
         new,
+        remote,
         keep_days,
         keep_months,
     };

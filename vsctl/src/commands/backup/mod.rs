@@ -5,7 +5,9 @@ mod create;
 pub(crate) mod export;
 mod extract;
 pub(crate) mod flags;
+mod forget;
 mod ls;
+mod read;
 mod report;
 mod restore;
 mod schedule;
@@ -31,6 +33,9 @@ pub(crate) enum BackupCommand {
     Extract(extract::ExtractArgs),
     Claim(claim::ClaimArgs),
     Schedule(schedule::ScheduleArgs),
+    Forget(forget::ForgetArgs),
+    #[command(hide = true)]
+    Read(read::ReadArgs),
 }
 
 /// Runs a subcommand of `vsctl backup`.
@@ -44,5 +49,7 @@ pub(crate) async fn run(command: BackupCommand, app: &App) -> anyhow::Result<Exi
         BackupCommand::Extract(args) => extract::run(args, app).await,
         BackupCommand::Claim(args) => claim::run(args, app).await,
         BackupCommand::Schedule(args) => schedule::run(&args, app).await,
+        BackupCommand::Forget(args) => forget::run(args, app).await,
+        BackupCommand::Read(args) => read::run(args, app).await,
     }
 }

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use clap::Args;
 use jiff::civil::Time;
-use vs_client::rpc;
+use vs_client::{cli::site::site_of_path, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
@@ -12,8 +12,8 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsctl_backup::{
-    create::guards::warn_if_on_own_disk,
     medium::{folder::place_of, place::is_in_bucket},
+    placement::warn_if_dependent,
 };
 use vsctl_terminal::{app::App, output};
 
@@ -42,6 +42,9 @@ pub(crate) struct ScheduleArgs {
     /// Start a new backup if the old one is missing
     #[arg(long, requires = "place")]
     new: bool,
+    /// It is on other hardware, but served locally
+    #[arg(long, requires = "place")]
+    remote: bool,
     /// The time of day, in UTC
     #[arg(long, value_name = "HH:MM", default_value = "03:00", value_parser = parse_minute_of_day, requires = "place")]
     at: u32,
@@ -102,7 +105,11 @@ async fn turn_on(place: &str, args: &ScheduleArgs, app: &App) -> Result<(), Fail
         (None, args.bucket.read(place, "backup", app).await?)
     } else {
         let settings = args.bucket.read_for_folder(&place_of(Path::new(place)), "backup")?;
-        (Some(node_of_folder(place, args.node, app).await?), settings)
+        let node = node_of_folder(place, args.node, app).await?;
+        let site = site_of_path(Path::new(place));
+        warn_if_dependent(place, &if args.remote { site.declared_remote() } else { site }, app)
+            .await?;
+        (Some(node), settings)
     };
     let request = v1::SetBackupScheduleRequest {
         bucket: Some(bucket),
@@ -110,6 +117,7 @@ async fn turn_on(place: &str, args: &ScheduleArgs, app: &App) -> Result<(), Fail
         name: args.name.clone().unwrap_or_default(),
         node,
         is_new: args.new,
+        is_remote: args.remote,
         dry_run: true,
     };
 
@@ -149,7 +157,6 @@ async fn node_of_folder(path: &str, given: Option<NodeId>, app: &App) -> Result<
         }
     };
 
-    warn_if_on_own_disk(Path::new(path), app).await?;
     Ok(node)
 }
 

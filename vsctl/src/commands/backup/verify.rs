@@ -18,7 +18,8 @@ pub(crate) struct VerifyArgs {
 
 /// Runs `vsctl backup verify`.
 pub(super) async fn run(args: VerifyArgs, app: &App) -> anyhow::Result<Exit> {
-    let backup = args.place.open(app).await?;
+    let (place, _) = args.place.resolve(app).await?;
+    let backup = vsctl_backup::verify::open(&place, app).await?;
     let mut report = report::begin(app)?;
 
     let failure = vsctl_backup::verify::run(&backup, &mut report, app).await?;

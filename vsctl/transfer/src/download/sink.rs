@@ -10,7 +10,6 @@ use std::{
 };
 
 use bytes::Bytes;
-use nix::fcntl::{PosixFadviseAdvice, posix_fadvise};
 use tokio::{sync::mpsc, task};
 use vs_client::cli::direct_io::{DIRECT_ALIGNMENT, open_for_direct_writes, suits_direct_writes};
 use vs_core::{
@@ -18,7 +17,10 @@ use vs_core::{
     hash::{Hash, Hasher},
     pool::transfer_buffer,
 };
-use vs_export::written_files::{content_of, file_error, sync_file};
+use vs_export::{
+    checksum::{ReadFrom, length_and_hash},
+    written_files::{file_error, sync_file},
+};
 
 /// After this many bytes the disk is told to write them, so that little is left for the last sync.
 const WRITE_BACK_BYTES: usize = 16 << 20;
@@ -130,10 +132,9 @@ impl PartFile {
 
     /// Reads the synced file from the disk, and compares its hash.
     pub(crate) async fn read_back(&self, sha256: Hash) -> Result<(), Failure> {
-        // Without this, the bytes would come from the page cache. Not every file system takes advice.
-        let _ = posix_fadvise(&self.file, 0, 0, PosixFadviseAdvice::POSIX_FADV_DONTNEED);
-
-        if content_of(&self.path).await?.sha256 == sha256 {
+        let read = length_and_hash(&self.path, ReadFrom::Medium).await;
+        let (_, found) = read.map_err(|error| file_error(&self.path, "read", &error))?;
+        if found == sha256 {
             return Ok(());
         }
         Err(self.changed("reading it back gives another SHA-256".to_owned()))

@@ -5,10 +5,11 @@ use std::collections::BTreeSet;
 
 use vs_core::{error::Failure, id::VideoId};
 use vs_wire::v1;
-use vsd_base::{boxed, call::Call};
+use vsd_base::{boxed, call::Call, system::wall_ms};
 use vsd_core_state::meta::{
     Command, View,
     table::{
+        backup_presence::{BackupFinding, BackupLocation, Presence},
         notes::{BackupEncryption, COVERAGE_EXCEPTIONS_MAX, Coverage, KnownBackup},
         stamps::{Position, RowId},
     },
@@ -42,13 +43,13 @@ fn to_wire(backup: KnownBackup) -> v1::KnownBackup {
         Some(BackupEncryption::Missing) => v1::BackupEncryption::Missing,
     };
     v1::KnownBackup {
+        independence: v1::BackupIndependence::from(backup.independence()).into(),
+        location: backup.location.map(location_to_wire),
         place: backup.place,
         run_at_ms: backup.run_ms.unwrap_or(0),
         all_read_at_ms: backup.all_read_ms.unwrap_or(0),
         damaged_videos: backup.damaged_videos,
         keeps_versions: backup.keeps_versions,
-        is_on_own_disk: backup.is_on_own_disk,
-        is_disk_unknown: backup.is_disk_unknown,
         coverage: backup.coverage.map(|Coverage { position, missing, trashed }| {
             v1::BackupCoverage {
                 position: position.0,
@@ -60,9 +61,20 @@ fn to_wire(backup: KnownBackup) -> v1::KnownBackup {
     }
 }
 
-/// Records what is known of a backup.
+pub(super) fn location_to_wire(location: BackupLocation) -> v1::BackupLocation {
+    let BackupLocation { host, mount_point, url, region, is_remote } = location;
+    v1::BackupLocation { host, mount_point, url, region, is_remote }
+}
+
+fn location_from_wire(location: v1::BackupLocation) -> BackupLocation {
+    let v1::BackupLocation { host, mount_point, url, region, is_remote } = location;
+    BackupLocation { host, mount_point, url, region, is_remote }
+}
+
+/// Records what is known of a backup that a client has just found.
 #[boxed]
 pub(crate) async fn note(meta: &Meta, call: &Call, backup: v1::KnownBackup) -> Result<(), Failure> {
+    let independence = backup.independence().into();
     let mut known = KnownBackup {
         encryption: match backup.encryption() {
             v1::BackupEncryption::Unspecified => None,
@@ -76,16 +88,58 @@ pub(crate) async fn note(meta: &Meta, call: &Call, backup: v1::KnownBackup) -> R
         all_read_ms: Some(backup.all_read_at_ms).filter(|ms| *ms > 0),
         damaged_videos: backup.damaged_videos,
         keeps_versions: backup.keeps_versions,
-        is_on_own_disk: backup.is_on_own_disk,
-        is_disk_unknown: backup.is_disk_unknown,
+        location: backup.location.map(location_from_wire),
+        seen_ms: Some(wall_ms()),
+        ..KnownBackup::default()
     };
+    known.set_independence(independence);
 
     let state = meta.read().await?;
     if let Some(coverage) = &mut known.coverage {
         coverage.trashed = covered_before(&state.view(), &known.place, &coverage.trashed)?;
     }
 
-    meta.change(&call.repeatable(), Command::BackupNote(known), false).await.map(drop)
+    // Backups have to go on while nodes of the previous release are left.
+    if !state.view().upgrade()?.is_current() {
+        known = known.for_version_26();
+    }
+    meta.change(&call.repeatable(), Command::BackupNote(Box::new(known)), false).await.map(drop)
+}
+
+/// Records what a reading says of a known backup: that it is there, damaged, away or missing.
+#[boxed]
+pub(crate) async fn observe(meta: &Meta, reading: &v1::BackupReading) -> Result<(), Failure> {
+    let backups = meta.read().await?.view().notes()?.backups;
+    let known = backups.iter().find(|backup| backup.place == reading.place);
+    let cluster = meta.cluster_id().to_string();
+    let Some(finding) = known.and_then(|known| finding_of(reading, known, &cluster)) else {
+        return Ok(());
+    };
+
+    meta.change_as_node(Command::BackupObserve { place: reading.place.clone(), finding })
+        .await
+        .map(drop)
+}
+
+/// Returns `None` if the reading proves nothing. Another library's backup at the place means that this library's is not there.
+fn finding_of(
+    reading: &v1::BackupReading,
+    known: &KnownBackup,
+    cluster: &str,
+) -> Option<BackupFinding> {
+    match &reading.found {
+        Some(found) if found.cluster_id.is_empty() || found.cluster_id == cluster => {
+            Some(if found.damaged.is_empty() {
+                BackupFinding::Presence(Presence::Present)
+            } else {
+                BackupFinding::Damage { videos: found.damaged_videos }
+            })
+        }
+        Some(_) | None => {
+            let searched = location_from_wire(reading.location.clone()?);
+            known.location.as_ref()?.explain_absence(&searched).map(BackupFinding::Presence)
+        }
+    }
 }
 
 /// Returns those of some videos that the backup at a place is known to have. No run copies a video in the trash, so its

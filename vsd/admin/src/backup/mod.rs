@@ -6,12 +6,15 @@
 pub(crate) mod changes;
 mod checkpoint;
 mod damage_watch;
+mod forget;
 pub(crate) mod known;
 #[cfg(test)]
 mod model;
 mod names;
 pub mod nightly;
 mod nightly_child;
+pub mod placement;
+pub(crate) mod reader;
 pub mod tables;
 mod targets;
 pub(crate) mod videos;

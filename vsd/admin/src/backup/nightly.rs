@@ -29,7 +29,7 @@ use vsd_meta::Meta;
 
 use super::{
     damage_watch::DamageWatch,
-    nightly_child::{HOME_FOLDER, run_child},
+    nightly_child::{HOME_FOLDER, create_with_child},
 };
 
 /// The label of a run's token begins with this, and ends with the name of its target.
@@ -157,10 +157,21 @@ impl BackupScheduler {
         }
 
         let now_ms = wall_ms();
-        if damage.has_new(&self.library).await? || duty.schedule.next_run_ms(now_ms) <= now_ms {
+        let has_damage =
+            damage.has_new(&self.library).await? || self.is_repair_due(&duty.schedule)?;
+        if has_damage || duty.schedule.next_run_ms(now_ms) <= now_ms {
             self.back_up(name, duty, config).await?;
         }
         Ok(())
+    }
+
+    /// Whether `vsctl verify` has found the backup damaged. After a failed run, the usual backoff decides instead.
+    fn is_repair_due(&self, schedule: &BackupSchedule) -> Result<bool, Failure> {
+        if schedule.last_run.as_ref().is_some_and(|run| run.failure.is_some()) {
+            return Ok(false);
+        }
+        let backups = self.meta.local().view().notes()?.backups;
+        Ok(backups.iter().any(|backup| backup.is_repair_due && backup.place == schedule.place()))
     }
 
     /// Makes one backup, and records its result. A run that is superseded records nothing, so the
@@ -173,7 +184,7 @@ impl BackupScheduler {
             }
         };
         let outcome = tokio::select! {
-            outcome = run_child(&self.tiers, config, &duty.schedule, token.as_ref()) => Some(outcome),
+            outcome = create_with_child(&self.tiers, config, &duty.schedule, token.as_ref()) => Some(outcome),
             () = superseded => None,
         };
         if let Some(token) = token {

@@ -1,4 +1,4 @@
-//! Runs `vsctl backup create` as a child, so that a backup is made in only one way, and reads the
+//! Runs `vsctl` as a child to make or read a scheduled backup, so that backups have only one implementation, which reads the
 //! library as any client does.
 //!
 //! Invariants:
@@ -21,16 +21,20 @@ use command_fds::{CommandFdExt, FdMapping};
 use nix::sys::memfd::{MFdFlags, memfd_create};
 use tokio::process::Command;
 use vs_client::{
-    cli::supervised::{SUPERVISOR_VARIABLE, decode_failure},
+    cli::supervised::{SUPERVISOR_VARIABLE, decode_failure, decode_reading},
     s3::credentials::{KEY_ID_VARIABLE, SECRET_VARIABLE, TOKEN_VARIABLE},
 };
 use vs_core::{
     error::{ErrorCode, Failure},
+    id::VideoId,
     token::Token,
 };
+use vs_wire::{hash_from_wire, v1};
 use vsd_base::config::Config;
 use vsd_cluster::tier::service::TierService;
 use vsd_core_state::meta::table::{backup_targets::BackupSchedule, tiers::BucketAccess};
+
+use super::names::parse_id;
 
 const PROGRAM: &str = "vsctl";
 /// The home of the child, in the data directory. With a home of its own, the child reads no
@@ -43,12 +47,49 @@ const FIRST_SECRET_FD: RawFd = 3;
 type SecretFile = (&'static str, String);
 
 /// Makes one backup, and returns the child's own failure if it has one.
-pub(crate) async fn run_child(
+pub(crate) async fn create_with_child(
     tiers: &TierService,
     config: &Config,
     schedule: &BackupSchedule,
     token: Option<&Token>,
 ) -> Result<(), Failure> {
+    let mut arguments = vec!["--heal".to_owned()];
+    arguments.extend(schedule.is_clear_by_choice.then(|| "--no-encrypt".to_owned()));
+    arguments.extend(schedule.is_remote.then(|| "--remote".to_owned()));
+    arguments.extend(schedule.access.spec.asks_server_to_encrypt.then(|| "--sse".to_owned()));
+    run_child(tiers, config, schedule, "create", arguments, token).await.map(drop)
+}
+
+/// Reads originals from a backup. That needs no token, since the child does not ask the library.
+pub(crate) async fn read_with_child(
+    tiers: &TierService,
+    config: &Config,
+    schedule: &BackupSchedule,
+    request: &v1::ReadBackupRequest,
+) -> Result<v1::BackupReading, Failure> {
+    let mut arguments = Vec::from_iter(request.dry_run.then(|| "--dry-run".to_owned()));
+    for original in &request.originals {
+        let video: VideoId = parse_id(&original.video, "video")?;
+        let sha256 = hash_from_wire(&original.sha256)
+            .map_err(|error| Failure::new(ErrorCode::Invalid, error.to_string()))?;
+        arguments.push(format!("{video}={sha256}"));
+    }
+
+    let output = run_child(tiers, config, schedule, "read", arguments, None).await?;
+    decode_reading(&output).ok_or_else(|| {
+        Failure::new(ErrorCode::Internal, format!("cannot decode the output of {PROGRAM}"))
+    })
+}
+
+/// Runs `vsctl backup VERB` on the place of a schedule, with its secrets. Returns the child's standard output.
+async fn run_child(
+    tiers: &TierService,
+    config: &Config,
+    schedule: &BackupSchedule,
+    verb: &str,
+    arguments: Vec<String>,
+    token: Option<&Token>,
+) -> Result<Vec<u8>, Failure> {
     let home = std::path::absolute(config.node.data_dir.join(HOME_FOLDER));
     let home = home.map_err(|error| not_started(&error))?;
     // Most runs write nothing there, so a full disk must not stop them.
@@ -57,8 +98,8 @@ pub(crate) async fn run_child(
     let inherited = ["PATH", "SSL_CERT_FILE", "SSL_CERT_DIR", "TMPDIR"];
     let mut command = Command::new(program());
     command
-        .args(["backup", "create", &schedule.place(), "--heal", "--quiet"])
-        .args(schedule.is_clear_by_choice.then_some("--no-encrypt"))
+        .args(["backup", verb, &schedule.place(), "--quiet"])
+        .args(arguments)
         .arg(format!("--endpoint={}", config.node.local_addr()))
         .env_clear()
         // A video from a bucket passes through this folder, and /tmp is often in memory.
@@ -81,7 +122,7 @@ pub(crate) async fn run_child(
     let _input = child.stdin.take();
     let output = child.wait_with_output().await.map_err(|error| not_started(&error))?;
     if output.status.success() {
-        return Ok(());
+        return Ok(output.stdout);
     }
 
     Err(decode_failure(&output.stdout).unwrap_or_else(|| {
@@ -102,7 +143,6 @@ async fn name_bucket(
     let credentials = tiers.host.buckets.credentials(access).await?;
     command
         .args([format!("--url={}", spec.url), format!("--region={}", spec.region)])
-        .args(spec.asks_server_to_encrypt.then_some("--sse"))
         .envs([(KEY_ID_VARIABLE, credentials.key_id), (SECRET_VARIABLE, credentials.secret)])
         .envs(credentials.token.map(|token| (TOKEN_VARIABLE, token)));
 

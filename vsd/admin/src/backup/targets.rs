@@ -39,8 +39,15 @@ impl BackupScheduler {
         call: &Call,
         request: v1::SetBackupScheduleRequest,
     ) -> Result<v1::BackupSchedule, Failure> {
-        let v1::SetBackupScheduleRequest { bucket, minute_of_day, dry_run, node, is_new, name } =
-            request;
+        let v1::SetBackupScheduleRequest {
+            bucket,
+            minute_of_day,
+            dry_run,
+            node,
+            is_new,
+            name,
+            is_remote,
+        } = request;
         if minute_of_day >= MINUTES_PER_DAY {
             return Err(Failure::new(
                 ErrorCode::Invalid,
@@ -62,6 +69,7 @@ impl BackupScheduler {
             set_ms: wall_ms(),
             last_run: None,
             is_clear_by_choice: settings.may_be_plain && settings.key.is_empty(),
+            is_remote,
         };
         if schedule.folder.is_some() {
             let earlier = targets.iter().find(|it| it.schedule.has_same_place(&schedule));

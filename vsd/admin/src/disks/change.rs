@@ -28,7 +28,7 @@ use super::{
     forecast::{DirSpace, Forecast},
     proposal::{Fate, Proposal, name_of},
 };
-use crate::service::AdminService;
+use crate::{backup::placement::warnings_for_new_dir, service::AdminService};
 
 /// How many of the videos that a refused change would damage are named.
 const NAMED_IN_FAILURE_MAX: usize = 10;
@@ -72,6 +72,8 @@ impl AdminService {
 
         if let Some(new) = &proposal.added {
             block_in_place(|| self.check_not_foreign(new, &known))?;
+            let backups = self.meta.local().view().notes()?.backups;
+            plan.warnings.extend(block_in_place(|| warnings_for_new_dir(&new.path, &backups)));
         }
         block_in_place(|| self.add_forecast(&mut plan, &proposal, &config))?;
         if let Some((dir, Fate::Dropped)) = proposal.old {

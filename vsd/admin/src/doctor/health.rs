@@ -69,7 +69,7 @@ impl Health {
 
         Ok(Self {
             disk_left,
-            backup_ms: notes.backup_ms,
+            backup_ms: notes.last_backup().map(|last| last.completed_ms),
             backups: notes.backups,
             shrunk_ms: notes.shrunk_ms,
             snapshot_ms: notes.snapshot_ms,

@@ -19,12 +19,16 @@ use vsd_base::rpc::{Reply, reply, split};
 use vsd_events::service::EventService;
 use vsd_meta::Meta;
 
-use crate::backup::{changes, known, tables::service, videos};
+use crate::backup::{
+    changes, known, nightly::BackupScheduler, reader::BackupReader, tables::service, videos,
+};
 
 #[derive(Debug)]
 pub(crate) struct BackupService {
     pub(crate) meta: Meta,
     pub(crate) events: EventService,
+    pub(crate) scheduler: BackupScheduler,
+    pub(crate) reader: BackupReader,
 }
 
 /// Adds the service to the routes of the node.
@@ -105,6 +109,38 @@ impl Backup for BackupService {
     ) -> Reply<v1::NoteBackupResponse> {
         let (call, backup) = split(request)?;
         reply(known::note(&self.meta, &call, backup).await.map(|()| v1::NoteBackupResponse {}))
+    }
+
+    async fn locate_backups(
+        &self,
+        _: Request<v1::LocateBackupsRequest>,
+    ) -> Reply<v1::LocatedBackups> {
+        reply(self.reader.locate().await)
+    }
+
+    async fn read_backup(
+        &self,
+        request: Request<v1::ReadBackupRequest>,
+    ) -> Reply<v1::BackupReading> {
+        let (call, request) = split(request)?;
+        reply(self.reader.read(&call.caller, request).await)
+    }
+
+    async fn observe_backup(
+        &self,
+        request: Request<v1::BackupReading>,
+    ) -> Reply<v1::NoteBackupResponse> {
+        reply(
+            known::observe(&self.meta, request.get_ref()).await.map(|()| v1::NoteBackupResponse {}),
+        )
+    }
+
+    async fn forget_backup(
+        &self,
+        request: Request<v1::ForgetBackupRequest>,
+    ) -> Reply<v1::LocatedBackup> {
+        let (call, request) = split(request)?;
+        reply(self.scheduler.forget_backup(&call, request).await)
     }
 
     async fn check_backup_position(

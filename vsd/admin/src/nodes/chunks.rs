@@ -8,12 +8,13 @@
 use std::ops::RangeInclusive;
 
 use futures::{Stream, StreamExt, future::join_all, stream};
-use vs_client::cli::file_system::machine_name;
+use vs_client::cli::site::machine_name;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::AssetId,
     limit::PAGE_ITEMS_MAX,
+    site::SiteKind,
     state::ReplicaState,
 };
 use vs_wire::{
@@ -93,7 +94,7 @@ impl AdminService {
             dirs.push(v1::DirChunkStates {
                 dir: dir.id().0,
                 states: states.collect(),
-                disk: String::new(),
+                ..Default::default()
             });
         }
         dirs
@@ -106,12 +107,21 @@ impl AdminService {
         for (dir, place) in open.placed() {
             let disk =
                 if place.devices.is_identified { place.devices.name() } else { String::new() };
+            let mut site = dir.site().clone();
+            if self.is_throwaway {
+                site.kind = SiteKind::Volatile;
+            }
 
             let copies =
                 stream::iter(keys.to_vec()).map(move |key| ChunkStore::check_copy_in(dir, key));
             let states = copies.buffered(PARALLEL_READS).map(result_code).collect();
             checks.push(async move {
-                v1::DirChunkStates { dir: dir.id().0, states: states.await, disk }
+                v1::DirChunkStates {
+                    dir: dir.id().0,
+                    states: states.await,
+                    disk,
+                    site: Some(site.into()),
+                }
             });
         }
 

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use vs_core::{
+    site::Independence,
     text::{counted, shell_quote},
     unit::{DAY_MS, ago_in_words},
 };
@@ -29,12 +30,13 @@ pub(super) fn find(
     let deadline_ms = now_ms.saturating_sub(BACKUP_AGE_MAX_MS);
     let remedy =
         "run `vsctl backup create DIR`, or `vsctl backup schedule DIR` for nightly backups";
-    match notes.backup_ms {
+    match notes.last_backup().map(|last| last.completed_ms) {
         Some(at_ms) if at_ms < deadline_ms => {
             let what = format!("the last backup was completed {}", ago(at_ms, now_ms));
             problems.push(Problem::warning(Subject::Backup, what, remedy));
         }
-        None if added_until(deadline_ms) > 0 => {
+        // A missing backup gets a warning of its own.
+        None if added_until(deadline_ms) > 0 && notes.backup_ms.is_none() => {
             problems.push(Problem::warning(
                 Subject::Backup,
                 "no backup has been completed yet",
@@ -42,6 +44,15 @@ pub(super) fn find(
             ));
         }
         Some(_) | None => {}
+    }
+
+    for KnownBackup { place, .. } in notes.backups.iter().filter(|backup| backup.is_missing()) {
+        let what = format!("the backup in {place} is missing");
+        let quoted = shell_quote(place);
+        let remedy = format!(
+            "make it again with `vsctl backup create {quoted} --new`, or run `vsctl backup forget {quoted}`"
+        );
+        problems.push(Problem::warning(Subject::Backup, what, remedy).about(place));
     }
 
     let in_use = in_use(&notes.backups, now_ms);
@@ -55,15 +66,21 @@ pub(super) fn find(
 
     // A further copy on the library's disk does no harm, while one elsewhere is current.
     let is_safe = |backup: &&KnownBackup| {
-        !backup.is_on_own_disk && !backup.is_disk_unknown && backup.run_ms >= Some(deadline_ms)
+        backup.independence() == Independence::Independent && backup.run_ms >= Some(deadline_ms)
     };
-    if let Some(backup) =
-        in_use.last().filter(|last| last.is_on_own_disk && !in_use.iter().any(is_safe))
+    let is_lost_with_library =
+        |backup: &&&KnownBackup| backup.independence() >= Independence::SharedDevice;
+    if !in_use.iter().any(is_safe)
+        && let Some(backup) = in_use.last().filter(is_lost_with_library)
     {
-        let what = format!(
-            "the backup in {} is on the same disk as the library and would be lost with it",
-            backup.place
-        );
+        let place = &backup.place;
+        let what = if backup.is_in_memory {
+            format!("the backup in {place} is in memory and will be lost at the next restart")
+        } else {
+            format!(
+                "the backup in {place} is on the same disk as the library and would be lost with it"
+            )
+        };
         let remedy = "back up to another disk or to a bucket: `vsctl backup schedule DIR`";
         problems.push(Problem::warning(Subject::BackupDisk, what, remedy));
     }
@@ -113,13 +130,13 @@ pub(crate) fn of_nightly(nightly: &v1::BackupSchedule, now_ms: u64) -> Option<Pr
     (age_ms > NIGHTLY_AGE_MAX_MS).then(|| warning(what))
 }
 
-/// Leaves out the places that were given up. `backups` has the one that was noted last at its end.
+/// Leaves out the backups that are missing, and those that were given up. `backups` has the one that was noted last at its end.
 pub(crate) fn in_use(backups: &[KnownBackup], now_ms: u64) -> Vec<&KnownBackup> {
     let is_in_use = |backup: &&KnownBackup| {
         let is_recent = |run_ms: u64| now_ms.saturating_sub(run_ms) < IN_USE_MS;
         backup.run_ms.is_some_and(|run_ms| is_recent(run_ms) || Some(*backup) == backups.last())
     };
-    backups.iter().filter(is_in_use).collect()
+    backups.iter().filter(|backup| !backup.is_missing()).filter(is_in_use).collect()
 }
 
 pub(crate) fn ago(at_ms: u64, now_ms: u64) -> String {
@@ -128,6 +145,8 @@ pub(crate) fn ago(at_ms: u64, now_ms: u64) -> String {
 
 #[cfg(test)]
 mod tests {
+    use vsd_core_state::meta::table::backup_presence::Presence;
+
     use super::*;
 
     const NOW_MS: u64 = 1_000 * DAY_MS;
@@ -169,6 +188,22 @@ mod tests {
         };
         assert_eq!(subjects(&notes(1), 0), []);
         assert_eq!(subjects(&notes(20), 0), [Subject::BackupDisk]);
+    }
+
+    #[test]
+    fn a_missing_backup_is_one_problem_whatever_else_was_known_of_it() {
+        let backup = KnownBackup {
+            run_ms: Some(days_ago(1)),
+            damaged_videos: 1,
+            presence: Presence::Missing,
+            ..KnownBackup::default()
+        };
+        let notes = OperatorNotes {
+            backup_ms: Some(days_ago(1)),
+            backups: vec![backup],
+            ..OperatorNotes::default()
+        };
+        assert_eq!(subjects(&notes, 100), [Subject::Backup]);
     }
 
     #[test]

@@ -7,10 +7,11 @@ use vsd_cluster::tier::status::bucket_info;
 use vsd_core_catalog::videos::Catalog;
 use vsd_core_state::meta::{
     View,
-    table::backup_targets::{BackupTarget, name_of_place},
+    table::{
+        backup_presence::Presence,
+        backup_targets::{BackupTarget, name_of_place},
+    },
 };
-
-use super::backup_problems::in_use;
 
 pub(crate) fn describe_all(view: &View<'_>) -> Result<Vec<v1::BackupSchedule>, Failure> {
     let recovered_ms = view.cluster()?.and_then(|cluster| cluster.recovered_ms);
@@ -35,24 +36,22 @@ pub(crate) fn describe_all(view: &View<'_>) -> Result<Vec<v1::BackupSchedule>, F
     Ok(view.backup_targets()?.into_iter().map(describe).collect())
 }
 
-/// Lists the backups that are in use, the most recent first, and then the targets that have not finished a run.
+/// Lists the known backups, the most recent first, and then the targets that have not finished a run.
 pub(super) fn statuses(
     view: &View<'_>,
     catalog: &Catalog,
-    now_ms: u64,
 ) -> Result<Vec<v1::BackupStatus>, Failure> {
     let incarnation = view.cluster()?.map_or(0, |cluster| cluster.incarnation);
     let targets = view.backup_targets()?;
     let backups = view.notes()?.backups;
 
     let mut statuses = Vec::new();
-    let in_use = in_use(&backups, now_ms);
     for backup in backups.iter().rev() {
-        let is_target = targets.iter().any(|target| target.schedule.place() == backup.place);
-        if !is_target && !in_use.contains(&backup) {
-            continue;
-        }
-
+        let presence = match backup.presence {
+            Presence::Present => v1::BackupPresence::Present,
+            Presence::Away => v1::BackupPresence::Away,
+            Presence::Missing => v1::BackupPresence::Missing,
+        };
         let coverage = backup.trusted_coverage(incarnation);
         let uncovered = coverage.map(|coverage| view.uncovered(coverage)).transpose()?;
         statuses.push(v1::BackupStatus {
@@ -61,6 +60,8 @@ pub(super) fn statuses(
             run_at_ms: backup.run_ms.unwrap_or(0),
             missing_videos: uncovered.map(|ids| catalog.tally(&ids).count()),
             is_damaged: backup.damaged_videos > 0,
+            presence: presence.into(),
+            seen_at_ms: backup.seen_ms.max(backup.run_ms).unwrap_or(0),
         });
     }
 

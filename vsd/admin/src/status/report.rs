@@ -127,7 +127,7 @@ impl AdminService {
             status.disk_survival = survival.map(|it| format!("{videos} {it}")).unwrap_or_default();
         }
         if caller.has(Scope::Operate) {
-            status.backups = backup_schedule::statuses(&view, &catalog, wall_ms())?;
+            status.backups = backup_schedule::statuses(&view, &catalog)?;
             problems.extend(problems_for_admins(&view, &catalog)?);
             let members = status.nodes.iter().filter(|node| !node.is_removed());
             problems.extend(members.filter_map(problems::of_given_up));

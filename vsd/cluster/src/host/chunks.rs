@@ -1,7 +1,7 @@
 //! Sends chunks to nodes, and asks nodes which chunks they have.
 
 use std::{
-    collections::{BTreeMap, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap},
     sync::{
         Arc, Mutex, MutexGuard,
         atomic::{AtomicU64, Ordering::Relaxed},
@@ -20,6 +20,7 @@ use vs_client::connect::{
 use vs_core::{
     hash::ChunkHash,
     id::{AssetId, NodeId},
+    site::{Site, SiteKind},
     state::ReplicaState,
     sync::lock,
 };
@@ -57,27 +58,31 @@ pub struct ChunkQueryClient {
 #[derive(Clone, Debug)]
 pub struct CheckedCopy {
     pub chunk: ChunkHash,
-    pub disk: Disk,
+    pub dir: Arc<CheckedDir>,
     pub state: ReplicaState,
 }
 
-/// A disk in the cluster. Several nodes of one machine may share it.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Disk {
-    pub machine: String,
-    /// The names of its devices, joined by `+`. Empty if they are not known, and so may be any of its machine.
-    pub name: String,
+/// The hardware beneath a chunk directory.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct CheckedDir {
+    /// As the node has detected it. Backups are compared with this.
+    pub site: Site,
+    /// As the owner has corrected it with `storage.disk_names`. The library's own copies are compared by this.
+    pub named_site: Site,
 }
 
-impl Disk {
-    /// Whether the loss of one device may take both.
-    #[must_use]
-    pub fn may_fail_with(&self, other: &Self) -> bool {
-        let is_unknown = self.name.is_empty() || other.name.is_empty();
-        let shares_device =
-            self.name.split('+').any(|own| other.name.split('+').any(|device| device == own));
+impl CheckedDir {
+    /// `disk` has the names of its devices, joined by `+`, and is empty if they are not known.
+    fn new(machine: &str, disk: &str, site: Option<&v1::Site>) -> Self {
+        let machine = BTreeSet::from([machine.to_owned()]);
+        let site =
+            site.map_or_else(|| Site { machine: machine.clone(), ..Site::default() }, Site::from);
+        if disk.is_empty() || site.kind == SiteKind::Volatile {
+            return Self { named_site: site.clone(), site };
+        }
 
-        self.machine == other.machine && (is_unknown || shares_device)
+        let devices = disk.split('+').map(str::to_owned).collect();
+        Self { site, named_site: Site { machine, devices, kind: SiteKind::Identified } }
     }
 }
 
@@ -147,11 +152,12 @@ impl ChunkQueryClient {
             }
 
             for dir in response.dirs {
-                let disk = Disk { machine: response.machine.clone(), name: dir.disk };
+                let checked =
+                    Arc::new(CheckedDir::new(&response.machine, &dir.disk, dir.site.as_ref()));
                 for (chunk, state) in some.iter().zip(dir.states) {
                     copies.push(CheckedCopy {
                         chunk: *chunk,
-                        disk: disk.clone(),
+                        dir: checked.clone(),
                         state: replica_state(state.into()),
                     });
                 }

@@ -9,6 +9,7 @@ use futures::{
     stream::{self, BoxStream},
 };
 use tokio::task::block_in_place;
+use vs_client::s3::bucket::site_of;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hasher,
@@ -18,10 +19,7 @@ use vs_core::{
 use vs_library::kept::{Extent, path::KeptPath};
 use vs_wire::v1::{self, FileState};
 use vsd_base::boxed;
-use vsd_core_state::{
-    access::caller::Caller,
-    meta::table::{AssetRecord, Scope},
-};
+use vsd_core_state::{access::caller::Caller, meta::table::AssetRecord};
 
 use super::{
     copies::{Reading, Survey, is_needed_for_original, overlap},
@@ -113,10 +111,9 @@ impl FileChecker {
         })?;
 
         let checker = self.clone();
-        let names_backups = caller.has(Scope::Operate);
         let checks = stream::iter(by_asset).map(move |(asset, files)| {
             let checker = checker.clone();
-            async move { checker.check_asset(asset, &files, names_backups).await }.boxed()
+            async move { checker.check_asset(asset, &files).await }.boxed()
         });
         let checks =
             checks.buffer_unordered(ASSETS_AT_ONCE).map_ok(|checks| stream::iter(checks).map(Ok));
@@ -127,7 +124,6 @@ impl FileChecker {
         &self,
         id: AssetId,
         files: &[FoundFile],
-        names_backups: bool,
     ) -> Result<Vec<v1::FileCheck>, Failure> {
         // The request may be minutes old, and the asset may have been written anew since.
         let state = self.library.meta.local();
@@ -137,6 +133,11 @@ impl FileChecker {
         let ranges = Vec::from_iter(files.iter().map(FoundFile::range));
         let survey = Survey::take(&self.library, &state, &asset, &ranges).await?;
         let tier_failures = self.read_tier(&asset, &ranges).await?;
+
+        let mut sites = Vec::from_iter(survey.sites().into_iter().cloned().map(v1::Site::from));
+        if let Some(tier) = asset.tier().map(|id| state.view().tier(id)).transpose()?.flatten() {
+            sites.push(block_in_place(|| site_of(&tier.access.spec))?.into());
+        }
 
         let mut checks = Vec::new();
         for (file, range) in files.iter().zip(&ranges) {
@@ -152,7 +153,17 @@ impl FileChecker {
             {
                 reading = reading_after(&failure);
             }
-            checks.push(describe(file, &asset, reading, names_backups));
+            checks.push(match reading {
+                Reading::Intact { copies } => v1::FileCheck {
+                    sites: sites.clone(),
+                    has_damaged_copy: survey.has_damage_in(range),
+                    ..describe_intact(file, &asset, copies)
+                },
+                Reading::Damaged => file.answer(FileState::Damaged),
+                Reading::Unknown(note) => {
+                    v1::FileCheck { note, ..file.answer(FileState::Unchecked) }
+                }
+            });
         }
         Ok(checks)
     }
@@ -234,29 +245,16 @@ fn reading_after(failure: &Failure) -> Reading {
     }
 }
 
-fn describe(
-    file: &FoundFile,
-    asset: &AssetRecord,
-    reading: Reading,
-    names_backups: bool,
-) -> v1::FileCheck {
-    let copies = match reading {
-        Reading::Intact { copies } => copies,
-        Reading::Damaged => return file.answer(FileState::Damaged),
-        Reading::Unknown(note) => {
-            return v1::FileCheck { note, ..file.answer(FileState::Unchecked) };
-        }
-    };
-
-    let backups = file.holder.backups.iter();
+fn describe_intact(file: &FoundFile, asset: &AssetRecord, copies: usize) -> v1::FileCheck {
+    let original = asset.original();
     v1::FileCheck {
         library_copies: copies.try_into().unwrap_or(0),
-        copies: (copies + file.holder.backup_copies()).try_into().unwrap_or(0),
         is_striped: asset.scheme.is_erasure_coded() && asset.tier().is_none(),
         is_in_tier: asset.tier().is_some(),
-        backups: backups
-            .map(|backup| if names_backups { backup.name.clone() } else { String::new() })
-            .collect(),
+        holder_sha256: original.map(|track| track.sha256.0.to_vec()).unwrap_or_default(),
+        holder_bytes: original.map_or(0, |track| track.bytes),
+        saved_to: file.holder.saved_to.clone(),
+        owner: file.holder.owner.clone().unwrap_or_default(),
         ..file.answer(FileState::Intact)
     }
 }

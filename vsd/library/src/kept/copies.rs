@@ -3,6 +3,7 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     ops::Range,
+    sync::Arc,
 };
 
 use futures::future::join_all;
@@ -12,10 +13,11 @@ use vs_core::{
     hash::ChunkHash,
     id::NodeId,
     manifest::{ORIGINAL_TRACK, TrackKind},
+    site::{Independence, Site, SiteKind},
     state::ReplicaState,
     survival::survivable_losses,
 };
-use vsd_cluster::host::chunks::{CheckedCopy, ChunkQueryClient, Disk};
+use vsd_cluster::host::chunks::{CheckedCopy, CheckedDir, ChunkQueryClient};
 use vsd_core_cluster::repair::MisplacedReplicas;
 use vsd_core_state::meta::{View, table::AssetRecord};
 use vsd_meta::service::StateRead;
@@ -28,7 +30,7 @@ use crate::videos::{
 /// How a range of an original has been found.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Reading {
-    /// It can lose one disk fewer than this.
+    /// It can lose one disk fewer than this. Without a copy that outlasts a restart, that is 0.
     Intact {
         copies: usize,
     },
@@ -42,7 +44,9 @@ pub(super) enum Reading {
 pub(super) struct Survey {
     /// Each group, with the bytes of the original that depend on it.
     groups: Vec<(Range<u64>, ChunkGroup)>,
-    intact: BTreeMap<ChunkHash, BTreeSet<Disk>>,
+    intact: BTreeMap<ChunkHash, BTreeSet<Arc<CheckedDir>>>,
+    /// The chunks of which a copy was found damaged.
+    damaged: BTreeSet<ChunkHash>,
     /// The chunks that may have more copies, each with the reason why that is not known.
     in_doubt: BTreeMap<ChunkHash, String>,
 }
@@ -106,13 +110,12 @@ impl Survey {
 
     fn add(&mut self, node: NodeId, copy: CheckedCopy) {
         match copy.state {
-            ReplicaState::Stored => {
-                _ = self.intact.entry(copy.chunk).or_default().insert(copy.disk)
-            }
+            ReplicaState::Stored => _ = self.intact.entry(copy.chunk).or_default().insert(copy.dir),
             ReplicaState::Unknown => {
                 _ = self.in_doubt.insert(copy.chunk, format!("a disk of {node} cannot be read"))
             }
-            ReplicaState::Missing | ReplicaState::Damaged => {}
+            ReplicaState::Damaged => _ = self.damaged.insert(copy.chunk),
+            ReplicaState::Missing => {}
         }
     }
 
@@ -120,21 +123,44 @@ impl Survey {
     pub(super) fn reading_of(&self, range: &Range<u64>) -> Option<Reading> {
         let mut fewest = None;
         let mut doubt = None;
-        for (_, group) in self.groups.iter().filter(|(bytes, _)| overlap(range, bytes)) {
-            let Some(losses) = survivable_losses(&self.disks_of(group), group.data_count) else {
+        for group in self.groups_in(range) {
+            let intact =
+                group.members.iter().filter(|member| self.intact.contains_key(&member.hash));
+            if intact.count() < group.data_count {
                 let why = group.members.iter().find_map(|member| self.in_doubt.get(&member.hash));
                 let Some(why) = why else { return Some(Reading::Damaged) };
                 doubt = Some(Reading::Unknown(why.clone()));
                 continue;
-            };
-            fewest = Some(fewest.map_or(losses, |fewest: usize| fewest.min(losses)));
+            }
+
+            let losses = survivable_losses(&self.disks_of(group), group.data_count);
+            let copies = losses.map_or(0, |losses| losses + 1);
+            fewest = Some(fewest.map_or(copies, |fewest: usize| fewest.min(copies)));
         }
-        doubt.or(fewest.map(|losses| Reading::Intact { copies: losses + 1 }))
+        doubt.or(fewest.map(|copies| Reading::Intact { copies }))
     }
 
-    /// Returns the disks with an intact copy of each member, each by the number of its failure domain.
+    /// Whether any copy of a chunk that the range needs was found damaged.
+    pub(super) fn has_damage_in(&self, range: &Range<u64>) -> bool {
+        let mut members = self.groups_in(range).flat_map(|group| &group.members);
+        members.any(|member| self.damaged.contains(&member.hash))
+    }
+
+    /// Returns where the intact copies are.
+    pub(super) fn sites(&self) -> BTreeSet<&Site> {
+        self.intact.values().flatten().map(|dir| &dir.site).collect()
+    }
+
+    fn groups_in(&self, range: &Range<u64>) -> impl Iterator<Item = &ChunkGroup> {
+        self.groups.iter().filter(|(bytes, _)| overlap(range, bytes)).map(|(_, group)| group)
+    }
+
+    /// Returns the disks with an intact copy of each member, each by the number of its failure domain. Memory is left out.
     fn disks_of(&self, group: &ChunkGroup) -> Vec<BTreeSet<usize>> {
-        let disks = |chunk| self.intact.get(chunk).into_iter().flatten();
+        let disks = |chunk| {
+            let sites = self.intact.get(chunk).into_iter().flatten().map(|dir| &dir.named_site);
+            sites.filter(|site| site.kind != SiteKind::Volatile)
+        };
         let domains = failure_domains(group.members.iter().flat_map(|member| disks(&member.hash)));
 
         let of_member = |chunk| {
@@ -147,12 +173,13 @@ impl Survey {
 }
 
 /// Groups the disks that may share a device, also by way of a third one.
-fn failure_domains<'a>(disks: impl Iterator<Item = &'a Disk>) -> Vec<BTreeSet<&'a Disk>> {
-    let mut domains = Vec::<BTreeSet<&Disk>>::new();
+fn failure_domains<'a>(disks: impl Iterator<Item = &'a Site>) -> Vec<BTreeSet<&'a Site>> {
+    let mut domains = Vec::<BTreeSet<&Site>>::new();
 
     for disk in disks {
-        let joined =
-            domains.extract_if(.., |domain| domain.iter().any(|other| other.may_fail_with(disk)));
+        let joined = domains.extract_if(.., |domain| {
+            disk.independence_from(domain.iter().copied()) != Independence::Independent
+        });
         let domain = joined.flatten().chain([disk]).collect();
         domains.push(domain);
     }
@@ -218,17 +245,36 @@ mod tests {
         ChunkRef { hash: Hash([number; 32]), bytes: 10 }
     }
 
+    /// Returns a disk by its devices, which are joined by `+`. They are empty if they are not known.
+    fn disk(machine: &str, devices: &str) -> Site {
+        let kind = match devices {
+            "" => SiteKind::Unidentified,
+            "tmpfs" => SiteKind::Volatile,
+            _ => SiteKind::Identified,
+        };
+        let devices = devices.split_terminator('+').map(str::to_owned).collect();
+        Site { machine: [machine.to_owned()].into(), devices, kind }
+    }
+
     /// Judges one group, given the chunk, the machine and the disk of each intact copy.
     fn reading(group: ChunkGroup, copies: &[(u8, &str, &str)]) -> Reading {
         let mut survey = Survey { groups: vec![(0..10, group)], ..Survey::default() };
-        for (number, machine, name) in copies {
-            let disk = Disk { machine: (*machine).to_owned(), name: (*name).to_owned() };
+        for (number, machine, devices) in copies {
+            let site = disk(machine, devices);
+            let dir = Arc::new(CheckedDir { named_site: site.clone(), site });
             survey.add(
                 NodeId(1),
-                CheckedCopy { chunk: chunk(*number).hash, disk, state: ReplicaState::Stored },
+                CheckedCopy { chunk: chunk(*number).hash, dir, state: ReplicaState::Stored },
             );
         }
         survey.reading_of(&(0..10)).expect("the range has a group")
+    }
+
+    #[test]
+    fn a_copy_in_memory_is_intact_but_does_not_count() {
+        let replicas = |copies: &[_]| reading(ChunkGroup::replicated(chunk(0), 3), copies);
+        assert_eq!(replicas(&[(0, "a", "tmpfs")]), Reading::Intact { copies: 0 });
+        assert_eq!(replicas(&[(0, "a", "tmpfs"), (0, "b", "sda")]), Reading::Intact { copies: 1 });
     }
 
     #[test]
@@ -263,10 +309,7 @@ mod tests {
     #[test]
     fn disks_that_may_share_a_device_count_once() {
         let count = |disks: &[(&str, &str)]| {
-            let disks = disks.iter().map(|(machine, name)| Disk {
-                machine: (*machine).to_owned(),
-                name: (*name).to_owned(),
-            });
+            let disks = disks.iter().map(|(machine, devices)| disk(machine, devices));
             failure_domains(Vec::from_iter(disks).iter()).len()
         };
 

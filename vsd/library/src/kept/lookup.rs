@@ -6,7 +6,7 @@ use std::{
     sync::Arc,
 };
 
-use vs_core::{bucket::Place, error::Failure, hash::Hash, id::VideoId};
+use vs_core::{error::Failure, hash::Hash, id::VideoId};
 use vs_library::kept::{Extent, KeptFile};
 use vs_wire::v1::FileState;
 use vsd_core_catalog::videos::Catalog;
@@ -14,10 +14,7 @@ use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
         View,
-        table::{
-            AssetRecord, VideoRecord, backup_targets::name_of_place, notes::KnownBackup,
-            stamps::RowId,
-        },
+        table::{AssetRecord, Scope, VideoRecord, notes::KnownBackup},
     },
 };
 
@@ -31,15 +28,12 @@ pub(super) struct Holder {
     /// Where its original has each file, as far as the caller is told.
     extents: BTreeMap<Hash, Extent>,
     names: BTreeSet<String>,
-    pub(super) backups: Vec<IndependentBackup>,
-}
-
-/// A backup that has passed its last check, and shares no disk and no bucket with the library.
-#[derive(Debug)]
-pub(super) struct IndependentBackup {
-    pub(super) name: String,
-    /// `None` for a folder.
-    bucket: Option<String>,
+    /// Whether it is the caller's own, so that no other uploader can purge it.
+    is_own: bool,
+    /// The name of the other account that owns it, if one does.
+    pub(super) owner: Option<String>,
+    /// The places of the backups whose runs have saved it.
+    pub(super) saved_to: Vec<String>,
 }
 
 pub(super) enum Lookup {
@@ -64,11 +58,7 @@ impl<'a> Finder<'a> {
         catalog: &'a Catalog,
         caller: &'a Caller,
     ) -> Result<Self, Failure> {
-        let mut backups = view.notes()?.backups;
-        backups.retain(|backup| {
-            backup.all_read_ms.is_some() && !backup.is_on_own_disk && !backup.is_disk_unknown
-        });
-
+        let backups = view.notes()?.backups;
         let visibility = Visibility::new(&view, caller)?;
         Ok(Self { view, catalog, caller, visibility, backups, holders: BTreeMap::new() })
     }
@@ -79,7 +69,11 @@ impl<'a> Finder<'a> {
         let parts = self.load_all(catalog.kept.with_part(sha256))?;
         let with_extent =
             |holder: &Arc<Holder>| Some((holder.clone(), *holder.extents.get(&sha256)?));
-        let found = Vec::from_iter(whole.iter().chain(&parts).filter_map(with_extent));
+        let mut found = Vec::from_iter(whole.iter().chain(&parts).filter_map(with_extent));
+
+        // Another account may purge its video at any time. An operator answers for the whole library, and is told the owner.
+        let is_listed = found.iter().any(|(holder, _)| holder.record.trashed.is_none());
+        found.retain(|(holder, _)| holder.is_own || self.caller.has(Scope::Operate));
 
         // Only an uploader vouches for the parts of a video, so those come last.
         let rank = |(holder, extent): &(Arc<Holder>, Extent)| {
@@ -87,11 +81,13 @@ impl<'a> Finder<'a> {
                 holder.record.trashed.is_some(),
                 holder.asset.damaged,
                 holder.is_claim(extent),
-                Reverse(holder.backups.len()),
+                Reverse(holder.saved_to.len()),
+                !holder.is_own,
             )
         };
         Ok(match found.into_iter().min_by_key(rank) {
             Some((holder, extent)) => Lookup::Found(holder, extent),
+            None if is_listed => Lookup::Absent(FileState::Missing, "only another account has it"),
             None if whole.iter().any(|holder| holder.asset.sha256 == Some(sha256)) => {
                 Lookup::Absent(FileState::Missing, "only its tracks were kept")
             }
@@ -141,40 +137,22 @@ impl<'a> Finder<'a> {
         let files = || kept.iter().chain(&own);
         let extent_of = |file: &KeptFile| StoredFile::of(file, &record, &asset)?.extent;
 
+        let is_own = self.view.is_held_by(&record, self.caller.account())?;
+        let owner = match record.access.owner {
+            Some(id) if !is_own => self.view.account(id)?.map(|account| account.name),
+            Some(_) | None => None,
+        };
+        let backups = self.view.backups_that_saved(&record, &self.backups)?;
+
         Ok(Some(Holder {
             extents: files().filter_map(extent_of).map(|extent| (extent.sha256, extent)).collect(),
             names: files().map(|file| file.path.name().to_owned()).collect(),
-            backups: self.backups_with(&record, &asset)?,
+            is_own,
+            owner,
+            saved_to: backups.into_iter().map(|backup| backup.place.clone()).collect(),
             record,
             asset,
         }))
-    }
-
-    fn backups_with(
-        &self,
-        record: &VideoRecord,
-        asset: &AssetRecord,
-    ) -> Result<Vec<IndependentBackup>, Failure> {
-        let incarnation = self.view.cluster()?.map_or(0, |cluster| cluster.incarnation);
-        let stamp = self.view.stamp(RowId::video(record.id))?;
-
-        let tier = asset.tier().map(|id| self.view.tier(id)).transpose()?.flatten();
-        let own_bucket = tier.map(|tier| tier.access.spec.place.bucket);
-
-        let mut found = Vec::new();
-        for backup in &self.backups {
-            if backup
-                .trusted_coverage(incarnation)
-                .is_some_and(|coverage| coverage.includes(record, &stamp))
-            {
-                let name = name_of_place(&self.view.backup_targets()?, &backup.place);
-                let bucket = backup.place.parse::<Place>().ok().map(|place| place.bucket);
-                found.push(IndependentBackup { name, bucket });
-            }
-        }
-
-        found.retain(|backup| own_bucket.is_none() || backup.bucket != own_bucket);
-        Ok(found)
     }
 }
 
@@ -182,10 +160,5 @@ impl Holder {
     /// Whether no node has hashed these bytes yet. That is so for the files that a DVD title was joined from.
     pub(super) fn is_claim(&self, extent: &Extent) -> bool {
         !self.record.is_pack() && Some(extent.sha256) != self.asset.sha256
-    }
-
-    /// Counts each bucket once. The library does not know whether two folders are on one disk, so all of them count once.
-    pub(super) fn backup_copies(&self) -> usize {
-        BTreeSet::from_iter(self.backups.iter().map(|backup| &backup.bucket)).len()
     }
 }

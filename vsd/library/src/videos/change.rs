@@ -412,6 +412,10 @@ impl Library {
 
         let mut reclaim = v1::Reclaim { bytes, delay_ms, may_purge, ..v1::Reclaim::default() };
         add_files_that_go(view, record, &mut reclaim)?;
+
+        let backups = view.notes()?.backups;
+        let was_saved = !view.backups_that_saved(record, &backups)?.is_empty();
+        reclaim.may_remain_in_backup = was_saved && !video.is_backed_up;
         Ok(v1::Video { reclaim: Some(reclaim), ..video })
     }
 }

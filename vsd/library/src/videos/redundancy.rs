@@ -88,7 +88,7 @@ pub fn scheme_warnings(view: &View<'_>, scheme: Scheme) -> Result<Vec<String>, F
             scheme.width()
         ));
     }
-    if view.notes()?.backup_ms.is_none() {
+    if view.notes()?.last_backup().is_none() {
         warnings.push("there is no backup; make one first: `vsctl backup create DIR`".to_owned());
     }
     Ok(warnings)

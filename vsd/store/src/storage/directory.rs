@@ -26,8 +26,8 @@ use std::{
 
 use bytes::Bytes;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
-use vs_client::cli::file_system::FailureDomains;
-use vs_core::{id::DirId, sync::lock, text::counted};
+use vs_client::cli::site::site_of_path;
+use vs_core::{id::DirId, site::Site, sync::lock, text::counted};
 use vs_wire::v1::{DiskFinding, disk_finding::Kind};
 use vsd_base::boxed;
 use vsd_core_engine::{
@@ -141,7 +141,7 @@ pub struct Directory<D: Disk = RealDisk> {
     id: DirId,
     path: PathBuf,
     presence: Arc<Presence>,
-    file_systems: Vec<String>,
+    site: Site,
     reader: EngineReader<D>,
     queue: Arc<WriteQueue<D>>,
     writer: Mutex<Option<JoinHandle<()>>>,
@@ -217,7 +217,7 @@ impl<D: Disk + 'static> Directory<D> {
             id,
             path: path.to_owned(),
             presence,
-            file_systems: FailureDomains::of(path).names(),
+            site: site_of_path(path),
             stats: Mutex::new(reader.stats()),
             reader,
             queue,
@@ -250,9 +250,9 @@ impl<D: Disk + 'static> Directory<D> {
         self.presence.device()
     }
 
-    /// The names of its file system and disks, by which a client tells whether a folder shares them.
-    pub fn file_systems(&self) -> &[String] {
-        &self.file_systems
+    /// The hardware that it was on when it was opened, by which a backup is judged.
+    pub fn site(&self) -> &Site {
+        &self.site
     }
 
     /// For callers that read much on threads of their own, each call under a

@@ -43,7 +43,7 @@ fn is_urgent(command: &Command) -> bool {
         Tick { .. } | Housekeep { .. } | Mark | ClientOpen { .. } | ClientClose { .. } => false,
         ViewsAdd { .. } | JobPut { .. } | WorkerSet { .. } | OriginalNotDerivable { .. } => false,
         AssetPlaced { .. } | AssetDamaged { .. } | AssetsUnreadable { .. } => false,
-        BackupDone | BackupNote(_) | SnapshotSaved { .. } => false,
+        BackupDone | BackupNote(_) | BackupObserve { .. } | SnapshotSaved { .. } => false,
 
         // Steps of work whose commit is urgent.
         UploadAmend(_) | UploadRepin { .. } | UploadTakeOver { .. } | LeaseRenew { .. } => false,
@@ -71,7 +71,8 @@ fn is_urgent(command: &Command) -> bool {
         NodeJoin { .. } | NodeJoinEphemeral { .. } | NodeReadmit { .. } | NodeRejoin { .. } => true,
         NodeUpdate { .. } | NodeSet { .. } | NodeSetDesiredState { .. } | NodeRemove { .. } => true,
         NodeHide { .. } | JobControl { .. } | MovesStop { .. } | MovesStart => true,
-        SettingSet { .. } | SettingReset { .. } | BackupForget { .. } => true,
+        SettingSet { .. } | SettingReset { .. } => true,
+        BackupForget { .. } | BackupDiscard { .. } => true,
     }
 }
 

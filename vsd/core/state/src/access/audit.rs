@@ -85,6 +85,7 @@ pub fn subject_of(command: &Command) -> Option<String> {
         Command::SettingReset { name } => format!("{name} = default"),
         Command::VersionRaise { version, .. } => format!("version {version}"),
         Command::BackupDone => "backup".to_owned(),
+        Command::BackupDiscard { place } => format!("backup {place}"),
         Command::Stream { video, command } => format!("{video} {}", stream_change(command)?),
         Command::Chat { video, command } => format!("{video} {}", chat_change(command)?),
         Command::Channel { channel, command } => format!("{channel} {}", channel_change(command)?),

@@ -298,6 +298,8 @@ impl ApplyContext<'_, '_> {
             BackupDone => self.backup_done(),
             BackupNote(backup) => self.backup_note(backup),
             BackupForget { place } => self.backup_forget(place),
+            BackupObserve { place, finding } => self.backup_observe(place, *finding),
+            BackupDiscard { place } => self.backup_discard(place),
             SnapshotSaved { shrunk_ms } => self.snapshot_saved(*shrunk_ms),
             Housekeep { limit } => self.housekeep(*limit),
         }

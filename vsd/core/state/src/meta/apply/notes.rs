@@ -6,6 +6,7 @@ use super::context::{ApplyContext, ApplyError, ApplyResult, check_count, check_t
 use crate::meta::{
     replay_rules::Rule,
     table::{
+        backup_presence::{BackupFinding, BackupLocation, Presence},
         notes::{
             COVERAGE_EXCEPTIONS_MAX, Coverage, KNOWN_BACKUPS_MAX, KnownBackup, Notes,
             OperatorNotes, PLACE_CHARS_MAX,
@@ -42,6 +43,11 @@ impl ApplyContext<'_, '_> {
 
     pub(super) fn backup_note(&mut self, backup: &KnownBackup) -> ApplyResult {
         check_text(Subject::BackupPlace, &backup.place, PLACE_CHARS_MAX)?;
+        if let Some(BackupLocation { host, mount_point, url, region, .. }) = &backup.location {
+            for text in [host, mount_point, url, region] {
+                check_text(Subject::BackupPlace, text, PLACE_CHARS_MAX)?;
+            }
+        }
         if let Some(Coverage { missing, trashed, .. }) = &backup.coverage {
             check_count(
                 Subject::Videos,
@@ -63,6 +69,49 @@ impl ApplyContext<'_, '_> {
     pub(super) fn backup_forget(&mut self, place: &str) -> ApplyResult {
         let mut notes = self.view().notes()?;
         notes.backups.retain(|known| known.place != place);
+        self.txn.put::<Notes>(&(), &notes);
+        Ok(Response::Done)
+    }
+
+    pub(super) fn backup_observe(&mut self, place: &str, finding: BackupFinding) -> ApplyResult {
+        let mut notes = self.view().notes()?;
+        let Some(backup) = notes.backups.iter_mut().find(|known| known.place == place) else {
+            return Ok(Response::Done);
+        };
+
+        match finding {
+            BackupFinding::Presence(Presence::Present) => {
+                backup.presence = Presence::Present;
+                backup.seen_ms = Some(self.wall_ms);
+            }
+            // Unmounting the disk does not bring a missing backup back.
+            BackupFinding::Presence(Presence::Away) if backup.is_missing() => {}
+            BackupFinding::Presence(presence) => backup.presence = presence,
+            BackupFinding::Damage { videos } => {
+                backup.presence = Presence::Present;
+                backup.seen_ms = Some(self.wall_ms);
+                backup.damaged_videos = backup.damaged_videos.max(videos);
+                backup.is_repair_due = true;
+            }
+            BackupFinding::Independence(independence) => backup.set_independence(independence),
+        }
+        self.txn.put::<Notes>(&(), &notes);
+        Ok(Response::Done)
+    }
+
+    pub(super) fn backup_discard(&mut self, place: &str) -> ApplyResult {
+        let mut notes = self.view().notes()?;
+        let Some(at) = notes.backups.iter().position(|known| known.place == place) else {
+            return Ok(Response::Done);
+        };
+
+        // The last backup is then that of a library in which this one is missing.
+        notes.backups[at].presence = Presence::Missing;
+        let last = notes.last_backup();
+        notes.backup_ms = last.map(|last| last.completed_ms);
+        notes.backup_listed_ms = last.map(|last| last.listed_ms);
+
+        notes.backups.remove(at);
         self.txn.put::<Notes>(&(), &notes);
         Ok(Response::Done)
     }

@@ -48,6 +48,7 @@ use super::{
         UnplayableCause,
         accounts::VideoAccess,
         assets::SourceInfo,
+        backup_presence::BackupFinding,
         clients::ClientId,
         clock::LeaderTerm,
         dirs::DirSpec,
@@ -500,9 +501,18 @@ pub enum Command {
     /// A backup of all videos was completed.
     BackupDone,
     /// Replaces what is known of the backup at one place.
-    BackupNote(KnownBackup),
+    BackupNote(Box<KnownBackup>),
     /// There is no backup at this place any more.
     BackupForget {
+        place: String,
+    },
+    /// Records a finding about a known backup. An unknown place is ignored. It needs command version 27.
+    BackupObserve {
+        place: String,
+        finding: BackupFinding,
+    },
+    /// Forgets a backup for good, so that its runs no longer count as the library's last backup. It needs command version 27.
+    BackupDiscard {
         place: String,
     },
     /// A snapshot was saved that knows of the originals that had shrunk until this time.
@@ -539,7 +549,19 @@ impl Command {
             Self::Batch { entries } => {
                 entries.iter().map(|entry| entry.command.version()).fold(PREVIOUS_VERSION, u32::max)
             }
+            _ if self.is_of_version_27() => 27,
             _ => PREVIOUS_VERSION,
+        }
+    }
+
+    fn is_of_version_27(&self) -> bool {
+        match self {
+            Self::BackupObserve { .. } | Self::BackupDiscard { .. } => true,
+            Self::BackupNote(backup) => backup.needs_version_27(),
+            Self::Tier(command) => {
+                matches!(&**command, TierCommand::BackupTargetSet { schedule, .. } if schedule.is_remote)
+            }
+            _ => false,
         }
     }
 

@@ -5,8 +5,10 @@ use vs_core::{id::NodeId, unit::DAY_MS};
 
 use super::{
     accounts::{NAME_CHARS_MAX, is_name_char},
-    notes::Coverage,
+    notes::{Coverage, KnownBackup},
+    stamps::RowId,
     tiers::BucketAccess,
+    videos::VideoRecord,
 };
 use crate::meta::{
     table_def::{TableDef, load, page},
@@ -46,6 +48,10 @@ pub struct BackupSchedule {
     /// Whether the admin has asked for a backup that is not encrypted. It needs command version 26.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_clear_by_choice: bool,
+    /// Whether the admin has declared the backup [remote](super::backup_presence::BackupLocation::is_remote). It needs command
+    /// version 27.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_remote: bool,
 }
 
 /// A folder that only one node can reach, such as a USB disk.
@@ -168,6 +174,23 @@ impl View<'_> {
         });
         Ok(trusted.collect())
     }
+
+    /// Returns those of some backups whose runs have saved a video, even if they were found missing or damaged since.
+    pub fn backups_that_saved<'b>(
+        &self,
+        video: &VideoRecord,
+        backups: &'b [KnownBackup],
+    ) -> Read<Vec<&'b KnownBackup>> {
+        let incarnation = self.cluster()?.map_or(0, |cluster| cluster.incarnation);
+        let stamp = self.stamp(RowId::video(video.id))?;
+
+        let has_saved = |backup: &&KnownBackup| {
+            backup
+                .saved_coverage(incarnation)
+                .is_some_and(|coverage| coverage.includes(video, &stamp))
+        };
+        Ok(backups.iter().filter(has_saved).collect())
+    }
 }
 
 /// Returns the name of the target at a place, or else the place itself.
@@ -196,6 +219,7 @@ mod tests {
                 set_ms: 0,
                 last_run: Some(last),
                 is_clear_by_choice: false,
+                is_remote: false,
             };
             schedule.next_run_ms(30 * HOUR_MS) / HOUR_MS
         };

@@ -6,6 +6,7 @@ pub mod aging;
 pub mod alarms;
 pub mod assets;
 pub mod audit;
+pub mod backup_presence;
 pub mod backup_targets;
 pub mod channels;
 pub mod chats;

@@ -4,9 +4,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
-use vs_core::id::{ClusterId, NodeId, VideoId};
+use vs_core::{
+    id::{ClusterId, NodeId, VideoId},
+    site::Independence,
+};
 
 use super::{
+    backup_presence::{BackupLocation, Presence},
     jobs::is_zero,
     nodes::Role,
     sinks::NotifierKind,
@@ -96,6 +100,19 @@ pub struct KnownBackup {
     /// `None` until a run has ended under command version 26.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub encryption: Option<BackupEncryption>,
+    /// `None` until a run has begun under command version 27, which the following fields need too.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub location: Option<BackupLocation>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_in_memory: bool,
+    #[serde(default, skip_serializing_if = "Presence::is_present")]
+    pub presence: Presence,
+    /// When it was last found, by the library's clock.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seen_ms: Option<u64>,
+    /// Whether damage was found since a run last began or ended, so that its schedule does not wait for the night.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_repair_due: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -140,12 +157,90 @@ impl Coverage {
 }
 
 impl KnownBackup {
-    /// Returns its videos, unless its last check has failed. After a recovery they are not known until its next run.
+    /// Returns the videos that its runs have saved, whatever has become of them. After a recovery they are not known until its
+    /// next run.
+    #[must_use]
+    pub fn saved_coverage(&self, incarnation: u16) -> Option<&Coverage> {
+        self.coverage.as_ref().filter(|coverage| coverage.position.incarnation() == incarnation)
+    }
+
+    /// Returns its videos, unless it was found missing or damaged.
     #[must_use]
     pub fn trusted_coverage(&self, incarnation: u16) -> Option<&Coverage> {
-        let coverage = self.coverage.as_ref()?;
-        let is_trusted = self.damaged_videos == 0 && coverage.position.incarnation() == incarnation;
-        is_trusted.then_some(coverage)
+        let is_trusted = self.damaged_videos == 0 && !self.is_missing();
+        if is_trusted { self.saved_coverage(incarnation) } else { None }
+    }
+
+    #[must_use]
+    pub fn is_missing(&self) -> bool {
+        self.presence == Presence::Missing
+    }
+
+    /// Returns how it was last judged against the library's disks. `vsctl verify` judges anew.
+    #[must_use]
+    pub fn independence(&self) -> Independence {
+        if self.is_in_memory {
+            Independence::Volatile
+        } else if self.is_on_own_disk {
+            Independence::SharedDevice
+        } else if self.is_disk_unknown {
+            Independence::Unknown
+        } else {
+            Independence::Independent
+        }
+    }
+
+    pub fn set_independence(&mut self, independence: Independence) {
+        self.is_in_memory = independence == Independence::Volatile;
+        self.is_on_own_disk = independence == Independence::SharedDevice;
+        self.is_disk_unknown = independence == Independence::Unknown;
+    }
+
+    /// Whether it has a field that builds before command version 27 would drop.
+    pub(crate) fn needs_version_27(&self) -> bool {
+        *self != self.clone().for_version_26()
+    }
+
+    /// Leaves out the fields that need command version 27.
+    #[must_use]
+    pub fn for_version_26(self) -> Self {
+        Self {
+            location: None,
+            is_in_memory: false,
+            presence: Presence::Present,
+            seen_ms: None,
+            is_repair_due: false,
+            ..self
+        }
+    }
+}
+
+/// The wall times of a complete backup.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LastBackup {
+    pub completed_ms: u64,
+    /// Videos that were uploaded after this time are not in it.
+    pub listed_ms: u64,
+}
+
+impl OperatorNotes {
+    /// Returns the times of the last complete backup. If that one is missing, the latest of the others stands in for it.
+    ///
+    /// The state machine uses this, so another rule needs a command version.
+    #[must_use]
+    pub fn last_backup(&self) -> Option<LastBackup> {
+        let completed_ms = self.backup_ms?;
+        let latest = self.backups.iter().max_by_key(|backup| backup.run_ms);
+        if !latest.is_some_and(KnownBackup::is_missing) {
+            return Some(LastBackup {
+                completed_ms,
+                listed_ms: self.backup_listed_ms.unwrap_or(completed_ms),
+            });
+        }
+
+        let others = self.backups.iter().filter(|backup| !backup.is_missing());
+        let run_ms = others.filter_map(|backup| backup.run_ms).max()?.min(completed_ms);
+        Some(LastBackup { completed_ms: run_ms, listed_ms: run_ms })
     }
 }
 

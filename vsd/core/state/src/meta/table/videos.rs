@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, fmt, str::FromStr};
 use serde::{Deserialize, Serialize};
 use vs_core::{
     hash::Hash,
-    id::{AssetId, InvalidId, VideoId},
+    id::{AccountId, AssetId, InvalidId, VideoId},
     media::details::Chapter,
 };
 use vs_library::{
@@ -421,6 +421,15 @@ impl View<'_> {
             }
         }
         Ok(false)
+    }
+
+    /// Whether a video or a pack is an account's own, so that no other uploader's purge takes it away. A pack with videos stays as
+    /// long as one of them does, so their owners count instead of its own.
+    pub fn is_held_by(&self, record: &VideoRecord, account: Option<AccountId>) -> Read<bool> {
+        if self.has_video_of_pack(record, |_| true)? {
+            return self.has_video_of_pack(record, |video| video.access.owner == account);
+        }
+        Ok(record.access.owner == account)
     }
 
     /// Whether a pack is in the trash only because all its videos are. It then stays for as long as they do.

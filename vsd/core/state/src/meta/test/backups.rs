@@ -34,10 +34,10 @@ pub(super) fn entries() -> Vec<CommandEntry> {
     };
     let chosen = BackupSchedule { is_clear_by_choice: true, ..schedule("/mnt/usb") };
     let commands: [Command; 7] = [
-        Command::BackupNote(KnownBackup {
+        Command::BackupNote(Box::new(KnownBackup {
             encryption: Some(BackupEncryption::Declined),
             ..known_backup(coverage)
-        }),
+        })),
         TierCommand::BackupTargetSet { name: "usb".to_owned(), schedule: chosen }.into(),
         TierCommand::BackupTargetEnded { name: "usb".to_owned(), failure: Some("full".to_owned()) }
             .into(),
@@ -50,7 +50,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
 }
 
-fn schedule(path: &str) -> BackupSchedule {
+pub(super) fn schedule(path: &str) -> BackupSchedule {
     BackupSchedule {
         access: BucketAccess::default(),
         folder: Some(NodeFolder { node: NodeId(1), path: path.to_owned() }),
@@ -58,6 +58,7 @@ fn schedule(path: &str) -> BackupSchedule {
         set_ms: 1,
         last_run: None,
         is_clear_by_choice: false,
+        is_remote: false,
     }
 }
 
@@ -191,7 +192,10 @@ fn a_backup_has_what_was_added_before_its_run_unless_a_check_has_failed() {
     for (damaged_videos, trusted) in [(0, 1), (1, 0)] {
         run(
             &mut meta,
-            Command::BackupNote(KnownBackup { damaged_videos, ..known_backup(coverage.clone()) }),
+            Command::BackupNote(Box::new(KnownBackup {
+                damaged_videos,
+                ..known_backup(coverage.clone())
+            })),
         );
         assert_eq!(meta.view().trusted_backups().expect("readable").len(), trusted);
     }

@@ -463,6 +463,14 @@ fn commands_of_all_releases_still_decode() {
 }
 
 #[test]
+fn commands_of_version_27_are_written_as_in_their_fixtures() {
+    assert_written_as(
+        &super::backup_presence::entries(),
+        include_bytes!("../golden/commands-v27-backups.bin"),
+    );
+}
+
+#[test]
 fn commands_of_the_first_release_still_apply() {
     let mut meta = TestMeta::default();
     for entry in unframed(include_bytes!("../golden/commands-v3-one-node.bin")) {

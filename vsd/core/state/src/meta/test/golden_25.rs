@@ -141,7 +141,10 @@ pub(super) fn picture_entries() -> Vec<CommandEntry> {
         Command::TracksReplace(Box::new(with_captions)),
         request(ASSET, &[CAPTIONS_JOB], false),
         of_360p(PieceCommand::Take(by_new_rules)),
-        Command::BackupNote(KnownBackup { is_disk_unknown: true, ..KnownBackup::default() }),
+        Command::BackupNote(Box::new(KnownBackup {
+            is_disk_unknown: true,
+            ..KnownBackup::default()
+        })),
     ];
     commands.into_iter().map(entry).collect()
 }

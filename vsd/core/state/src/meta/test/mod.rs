@@ -3,6 +3,7 @@
 
 mod access;
 mod apps;
+mod backup_presence;
 mod backups;
 mod channels;
 mod cleared_facts;

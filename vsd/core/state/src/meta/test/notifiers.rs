@@ -22,8 +22,10 @@ pub(super) fn entries() -> Vec<CommandEntry> {
     commands.push(
         EventsCommand::SinkProgressed { name: "mail".to_owned(), revision: 2, progress }.into(),
     );
-    commands
-        .push(Command::BackupNote(KnownBackup { is_on_own_disk: true, ..KnownBackup::default() }));
+    commands.push(Command::BackupNote(Box::new(KnownBackup {
+        is_on_own_disk: true,
+        ..KnownBackup::default()
+    })));
 
     commands.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
 }

@@ -37,18 +37,15 @@ const FILM: u8 = 1;
 
 const POSTER: u8 = 2;
 
-fn backup(place: &str) -> KnownBackup {
-    KnownBackup {
-        coverage: None,
-        encryption: None,
-        is_on_own_disk: false,
-        is_disk_unknown: false,
+fn backup(place: &str) -> Box<KnownBackup> {
+    Box::new(KnownBackup {
         place: place.to_owned(),
         run_ms: Some(1),
         all_read_ms: Some(2),
         damaged_videos: 3,
         keeps_versions: true,
-    }
+        ..KnownBackup::default()
+    })
 }
 
 /// What `golden/commands-v15.bin` holds.
@@ -63,6 +60,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         minute_of_day: 180,
         set_ms: 4,
         is_clear_by_choice: false,
+        is_remote: false,
         last_run: None,
     };
     let snapshot = TierSnapshot { index: 5, last_event: 6, claim: 7, taken_ms: 8 };

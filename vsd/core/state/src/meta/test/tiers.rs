@@ -72,6 +72,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
                 folder: None,
                 set_ms: 4,
                 is_clear_by_choice: false,
+                is_remote: false,
                 last_run,
             }),
         },
