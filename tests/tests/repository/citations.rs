@@ -11,7 +11,7 @@ const SECTIONS: [&str; 5] = ["start/", "use/", "operate/", "reference/", "intern
 /// Where each promise and each invariant has its text.
 const PROMISES: &str = "man/guide/reference/guarantees.md";
 /// Families of ids that comments cite: `DUR-1`.
-const FAMILIES: &[&str] = &["DUR", "INT", "CON", "AVL", "DSK", "JRN", "REC", "SEC"];
+const FAMILIES: &[&str] = &["DUR", "INT", "CON", "AVL", "DSK", "JRN", "REC", "SEC", "VER"];
 
 /// A page's headings as a browser names them, and its text.
 fn pages() -> BTreeMap<String, BTreeSet<String>> {
