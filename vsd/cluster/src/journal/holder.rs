@@ -189,7 +189,7 @@ impl Holder {
     pub(super) async fn stamp(&mut self, position: LogPosition) {
         let chunk_bytes = self.dir.stats().written_bytes;
         let is_due = self.has_old_stamp || chunk_bytes != self.stamped_at_bytes;
-        if !is_due || !self.takes_writes() || self.dir.is_gone() {
+        if !is_due || !self.takes_writes() {
             return;
         }
 

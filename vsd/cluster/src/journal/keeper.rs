@@ -76,6 +76,7 @@ impl JournalKeeper {
             keys,
             given_up,
             holders: Vec::new(),
+            writable: Vec::new(),
             context: NodeContext { key_files, config: String::new(), is_sole_voter: false },
             progress: JournalProgress::default(),
             written_at: None,
@@ -104,6 +105,8 @@ struct KeeperTask {
     /// The directories that `holders` were made for.
     dirs: Arc<DirSet>,
     holders: Vec<Holder>,
+    /// Whether each holder took writes before the last round.
+    writable: Vec<bool>,
     context: NodeContext,
     progress: JournalProgress,
     /// When the journal was last written. `None` if the next round has to write it.
@@ -122,6 +125,7 @@ impl KeeperTask {
             if self.dirs.is_superseded() {
                 self.follow_dirs().await;
             }
+            self.follow_writability();
 
             let is_last = stop.is_cancelled();
             let demanded = if is_last { u64::MAX } else { *demand.borrow_and_update() };
@@ -191,6 +195,16 @@ impl KeeperTask {
                 holder.spare_existing().await;
             }
             self.holders.push(holder);
+        }
+    }
+
+    /// Has the next round write the journal if a directory has failed or returned. Otherwise the
+    /// journal would have only one current copy until the next change of the metadata.
+    fn follow_writability(&mut self) {
+        let writable: Vec<_> = self.holders.iter().map(Holder::takes_writes).collect();
+        if writable != self.writable {
+            self.writable = writable;
+            self.written_at = None;
         }
     }
 
