@@ -18,11 +18,11 @@ use vs_tests::{
 use super::mirror::{ANY_DISK, await_disks, await_status, sum};
 use crate::recovery::support::store;
 
-fn states(disks: &[Value]) -> Vec<&str> {
+pub(super) fn states(disks: &[Value]) -> Vec<&str> {
     disks.iter().map(|disk| text(&disk["state"])).collect()
 }
 
-fn shell(folder: &Path, script: &str) {
+pub(super) fn shell(folder: &Path, script: &str) {
     run(bare("sh").args(["-ec", script]).current_dir(folder)).ok();
 }
 

@@ -6,3 +6,4 @@ mod identity;
 mod mirror;
 mod notifier_servers;
 mod notifiers;
+mod unmounted;

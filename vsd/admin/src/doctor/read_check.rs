@@ -28,15 +28,21 @@ pub(crate) async fn run(store: &ChunkStore) -> Check {
             Ok(Some(true)) => readable += 1,
             Ok(Some(false)) | Err(_) => {
                 dir.check_disk_soon();
-                failed.push(format!("{} ({}) cannot be read", dir.id(), dir.path().display()))
+                let fault = if dir.is_gone() {
+                    "was removed, renamed or unmounted"
+                } else {
+                    "cannot be read"
+                };
+                failed.push(format!("{} ({}) {fault}", dir.id(), dir.path().display()))
             }
         }
     }
 
     let all_well =
         format!("read {} from disk, one per non-empty directory", counted(readable, "chunk"));
+    let remedy = "mount the disk; if it is mounted, see `dmesg`, check its cable, and replace it";
     Check::new("disk-read", list_or(&failed, &all_well))
-        .fail_if(!failed.is_empty(), "see `dmesg`, check its cable, and replace the disk")
+        .fail_if(!failed.is_empty(), remedy)
         .unknown_if(readable == 0, "there is no chunk to read yet")
 }
 

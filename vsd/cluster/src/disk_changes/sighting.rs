@@ -27,12 +27,13 @@ pub(super) fn look(dirs: &DirSet) -> BTreeMap<PathBuf, Sighting> {
     unusable.chain(returned).filter_map(|path| Some((path.to_owned(), sight(path)?))).collect()
 }
 
-/// Whether the disk of an open directory was unmounted, and a chunk directory is at its path again.
+/// Whether an open directory was unmounted or removed, and another chunk directory is at its path now.
+/// If the very same directory returns, it is no longer gone, and need not be opened again.
 pub(super) fn has_returned(dir: &Directory) -> bool {
     dir.is_gone()
         && !matches!(dir.stats().read_only_reason, Some(ReadOnlyReason::FailedFsync(_)))
         && dir.path().join(IDENTITY).exists()
-        && sight(dir.path()).is_some_and(|seen| Some(seen.device) != dir.device())
+        && !dir.probe_presence()
 }
 
 fn sight(path: &Path) -> Option<Sighting> {
