@@ -45,7 +45,7 @@ row! {
         freed_bytes: u64 = copy.freed_bytes,
         /// What it has and the best video does not, such as files, tracks or more pixels. For the best one, what no copy has.
         only_here: Vec<String> = copy.only_here.clone(),
-        /// It has nothing of its own, and any audio that it has is known to be that of the best video.
+        /// Deleting it loses nothing, because a video that is not expendable has its bytes, details and paths.
         expendable: bool = copy.is_expendable,
     }
 }

@@ -57,9 +57,10 @@ fn copies_are_grouped_under_the_best_and_later_uploads_follow() {
     ];
     assert_eq!(listed(tools), group);
     vsctl(tools, "duplicates").ok().says(&["cut at 0:03", "Part.en.srt", "more pixels", "1 group"]);
+    vsctl(tools, "duplicates").ok().says(&["scaled, may differ", "pictures may differ"]);
 
-    // Bare ids get piped into `rm`, and the part has subtitles that would be lost.
-    assert_eq!(vsctl(tools, "duplicates -q").ok().out().trim(), id_of(tools, "Small"));
+    // Bare ids get piped into `rm`, and no other video has the bytes of either copy.
+    assert_eq!(vsctl(tools, "duplicates -q").ok().out(), "");
     assert_eq!(tools.ls(&[]).len(), 4, "nothing was deleted");
 
     node.stop(Signal::SIGTERM);
@@ -110,10 +111,73 @@ fn a_copy_with_a_narration_is_not_offered_for_deletion() {
     for (name, audio) in [("Music.mp4", "sine=440:d=12"), ("Narrated.mp4", "sine=880:d=12")] {
         make(tools, name, &["-i", &silent, "-f", "lavfi", "-i", audio, "-c:v", "copy"]);
     }
-    upload(tools, &[]);
+
+    // Without their originals, these videos consist of their tracks alone.
+    for name in ["Music", "Narrated", "Silent"] {
+        must(tools, &format!("upload videos/{name}.mp4 --keep-original=false"));
+    }
 
     assert_eq!(listed(tools).len(), 3);
     assert_eq!(vsctl(tools, "duplicates -q").ok().out().trim(), id_of(tools, "Silent"));
+}
+
+#[test]
+fn a_larger_file_alone_is_not_the_best() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let original = record(tools, "Party.mp4", 1);
+    let larger = make(tools, "Converted.mp4", &["-i", &original, "-crf", "10"]);
+    let size = |path: &Path| fs::metadata(path).unwrap().len();
+    assert!(size(&larger) > size(Path::new(&original)));
+    upload(tools, &[]);
+
+    assert_eq!(listed(tools), [json!([1, "Converted", "encoded"]), json!([1, "Party", "best"])]);
+}
+
+#[test]
+fn purging_all_that_is_offered_for_deletion_loses_nothing() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let original = record(tools, "card/C0001.mp4", 1);
+    write(tools, "card/notes.txt", "Day one");
+    let tagged = ["-i", &original, "-c", "copy", "-metadata", "comment=Her last speech"];
+    make(tools, "Tagged.mp4", &tagged);
+    make(tools, "Grey.mp4", &["-i", &original, "-vf", "hue=s=0,scale=640:360"]);
+    make(tools, "Small.mp4", &["-i", &original, "-vf", "scale=160:90"]);
+
+    // The oldest video of the card's file is not the one that the card needs.
+    let again = "upload videos/card/C0001.mp4 --on-duplicate new";
+    must(tools, "upload videos/card/C0001.mp4 videos/Tagged.mp4 videos/Grey.mp4 videos/Small.mp4");
+    must(tools, "upload -r videos/card --all-files --folder Trip --on-duplicate new");
+    must(tools, &format!("{again} --title Grandma"));
+    must(tools, "clip Grandma --from 1 --to 9 --title Landing");
+    must(tools, again);
+    let repeated = id_of(tools, "@last");
+
+    assert_eq!(listed(tools).len(), 8);
+    assert_eq!(vsctl(tools, "duplicates -q").ok().out().trim(), repeated);
+
+    must(tools, &format!("purge {repeated} --yes"));
+    assert_eq!(vsctl(tools, "duplicates -q").ok().out(), "");
+    must(tools, "verify videos --copies 1");
+    must(tools, "download --folder Trip --to back --as-uploaded");
+    let returned = files_below(&tools.home().join("back"));
+    let returned = Vec::from_iter(returned.iter().map(|path| fs::read(path).unwrap()));
+    assert!(returned.contains(&fs::read(&original).unwrap()));
+    assert!(returned.contains(&b"Day one".to_vec()));
+}
+
+#[test]
+fn a_video_without_an_original_does_not_replace_the_file() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let original = record(tools, "Camera.mp4", 1);
+    make(tools, "Tracks.mp4", &["-i", &original, "-c", "copy", "-metadata", "comment=Copied"]);
+    must(tools, "upload videos/Tracks.mp4 --keep-original=false");
+    must(tools, "upload videos/Camera.mp4");
+
+    assert_eq!(listed(tools), [json!([1, "Camera", "best"]), json!([1, "Tracks", "remuxed"])]);
+    assert_eq!(vsctl(tools, "duplicates -q").ok().out().trim(), id_of(tools, "Tracks"));
 }
 
 #[test]

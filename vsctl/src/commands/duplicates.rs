@@ -9,7 +9,7 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
     text::counted,
 };
-use vs_wire::v1;
+use vs_wire::v1::{self, duplicate::Relation};
 use vsctl_terminal::{
     app::App,
     output::{self, human},
@@ -20,11 +20,12 @@ use crate::tables::duplicates::{DUPLICATES, DuplicateRow};
 const AFTER_HELP: &str = "\
 Examples:
   vsctl duplicates --wait
-  vsctl duplicates -o json
+  vsctl duplicates -q | vsctl rm -
 
 It deletes nothing. The first call starts fingerprinting the library in the
-background. Only pictures are compared. So with -q, it lists only the copies
-that have nothing of their own, and no audio but that of the best video.";
+background. With -q, it lists a video only if deleting it loses nothing: a
+video that stays has its bytes, details and paths, and no comment, link or
+playlist refers to it. Re-encoded and scaled copies are only in the table.";
 
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
@@ -62,7 +63,7 @@ pub(crate) async fn run(args: DuplicatesArgs, app: &App) -> anyhow::Result<Exit>
     Ok(Exit::Ok)
 }
 
-/// Scripts pipe bare ids into `rm`, so those must not include the best video, or anything that only a copy has.
+/// Scripts pipe bare ids into `rm`, so those are only the videos that the node has found expendable.
 fn is_listed(copy: &v1::Duplicate, app: &App) -> bool {
     copy.is_expendable || app.style.format != OutputFormat::Name
 }
@@ -126,8 +127,21 @@ fn print_summary(found: &v1::Duplicates, app: &App) {
     if found.total > 0 && app.style.is_for_people() {
         let groups = counted(found.total, "group");
         let bytes = human::bytes(&app.style, found.freed_bytes);
-        app.ui.message(&format!("{groups}; deleting all but the best of each frees {bytes}"));
-        app.ui.message("only the pictures were compared, so a copy may have other audio");
+        let copies = || found.groups.iter().flat_map(|group| &group.videos);
+        app.ui.message(&format!("{groups}; the copies take {bytes}"));
+
+        if copies().any(|copy| !matches!(copy.relation(), Relation::Best | Relation::Identical)) {
+            app.ui.message(
+                "copies in other files only look alike: their audio, tags and pictures may differ",
+            );
+        }
+        let expendable = copies().filter(|copy| copy.is_expendable).count();
+        if expendable > 0 {
+            let videos = counted(expendable, "video");
+            app.ui.message(&format!(
+                "{videos} can be deleted without loss: `vsctl duplicates -q | vsctl rm -`"
+            ));
+        }
     } else if found.pending == 0 && app.style.is_for_people() {
         let among = if found.skipped > 0 { " among the videos that were compared" } else { "" };
         app.ui.message(&format!("no duplicates{among}"));

@@ -49,9 +49,11 @@ pub(crate) static DUPLICATES: Schema = Schema {
 };
 
 fn show_relation(row: &Value, _: &Style) -> String {
-    match row["start_ms"].as_u64() {
-        Some(start_ms) => format!("cut at {}", format_length(start_ms)),
-        None => text(row, "relation"),
+    let relation = text(row, "relation");
+    match relation.as_str() {
+        "cut" => format!("cut at {}", format_length(number(row, "start_ms"))),
+        "encoded" | "scaled" => format!("{relation}, may differ"),
+        _ => relation,
     }
 }
 

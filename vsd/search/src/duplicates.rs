@@ -14,17 +14,20 @@ use vs_core::{
 use vs_wire::v1::{self, duplicate};
 use vsd_base::{boxed, call::Call, rpc::check_limit};
 use vsd_core_catalog::videos::{
-    AssetSummary, Catalog,
+    Catalog,
     listings::{History, Listings},
 };
 use vsd_core_frames::groups::{Group, Pair, Quality, Relation, group};
 use vsd_core_state::{
     access::caller::Caller,
-    meta::{Command, View, table::SettingName},
+    meta::{Command, table::SettingName},
 };
 use vsd_library::videos::list::PAGE_BYTES_MAX;
 
-use crate::{inventory::Inventory, service::SearchService};
+use crate::{
+    inventory::{Comparison, Inventory},
+    service::SearchService,
+};
 
 const GROUP_VIDEOS_MAX: usize = 100;
 
@@ -47,12 +50,23 @@ impl SearchService {
         caller: &Caller,
         request: v1::ListDuplicatesRequest,
     ) -> Result<v1::Duplicates, Failure> {
+        let found = self.frames.copy_pairs().await?;
+        self.duplicates_among(found, caller, request).await
+    }
+
+    /// Lists the groups that these pairs and the videos of equal files form.
+    #[boxed]
+    pub(crate) async fn duplicates_among(
+        &self,
+        found: v1::CopyPairs,
+        caller: &Caller,
+        request: v1::ListDuplicatesRequest,
+    ) -> Result<v1::Duplicates, Failure> {
         let limit = check_limit(request.limit)?;
         let state = self.meta.read().await?;
         let is_fingerprinting = state.view().setting(SettingName::DuplicatesAuto)? == 1;
         drop(state);
 
-        let found = self.frames.copy_pairs().await?;
         let _slot = self.slots.acquire().await;
         let pairs = Vec::from_iter(found.pairs.iter().map(pair_from_wire));
         let unsampled = found.unsampled.unwrap_or_default();
@@ -74,11 +88,16 @@ impl SearchService {
             pending,
             skipped,
         };
+        if groups.is_empty() {
+            return Ok(answer);
+        }
+
+        let comparison = block_in_place(|| Comparison::new(state.view(), caller))?;
         let mut bytes = 0;
         for members in
             groups.iter().skip(request.offset.try_into().unwrap_or(usize::MAX)).take(limit)
         {
-            let group = block_in_place(|| self.describe_group(&state.view(), caller, members))?;
+            let group = block_in_place(|| self.describe_group(&comparison, members))?;
             bytes += group.encoded_len();
             answer.groups.push(group);
             if bytes > PAGE_BYTES_MAX {
@@ -112,47 +131,64 @@ impl SearchService {
     /// A group whose best video has gone meanwhile is empty, so that no copy takes its place unseen.
     fn describe_group(
         &self,
-        view: &View<'_>,
-        caller: &Caller,
+        comparison: &Comparison<'_>,
         members: &[Member],
     ) -> Result<v1::DuplicateGroup, Failure> {
         let members = &members[..members.len().min(GROUP_VIDEOS_MAX)];
         let ids = Vec::from_iter(members.iter().map(|member| member.video));
-        let mut shown = self.library.describe_shown(caller, &ids)?.into_iter().peekable();
+        let mut shown =
+            self.library.describe_shown(comparison.caller, &ids)?.into_iter().peekable();
 
         let mut inventories = Vec::new();
         for member in members {
             let video = shown.next_if(|video| video.id == member.video.to_string());
-            match video.zip(view.video(member.video)?) {
+            let record = comparison.view.video(member.video)?.filter(|it| it.trashed.is_none());
+            match video.zip(record) {
                 Some((video, record)) => {
-                    inventories.push((member, Inventory::take(view, caller, &record, video)?));
+                    inventories.push((member, comparison.take_inventory(record, video)?));
                 }
                 None if inventories.is_empty() => break,
                 None => {}
             }
         }
-        let Some(((_, best), copies)) = inventories.split_first() else {
-            return Ok(v1::DuplicateGroup::default());
-        };
+        Ok(v1::DuplicateGroup { videos: judge(comparison, &inventories) })
+    }
+}
 
-        // Copies get deleted, so what two of them share is lost all the same unless the best one has it.
-        let describe = |(member, own): &(&Member, Inventory)| {
-            let is_best = member.relation == duplicate::Relation::Best;
-            let only_here = if is_best {
-                own.extras_beyond(&Vec::from_iter(copies.iter().map(|(_, copy)| copy)))
-            } else {
-                [own.extras_beyond(&[best]), own.advantages_over(best)].concat()
-            };
-            v1::Duplicate {
-                video: Some(own.video.clone()),
-                relation: member.relation.into(),
-                start_ms: member.start_ms,
-                freed_bytes: member.freed_bytes,
-                is_expendable: !is_best && only_here.is_empty() && own.has_only_audio_of(best),
-                only_here,
-            }
-        };
-        Ok(v1::DuplicateGroup { videos: inventories.iter().map(describe).collect() })
+/// Says of each video of a group what only it has, and whether it is expendable. The best video
+/// must come first.
+fn judge(comparison: &Comparison<'_>, group: &[(&Member, Inventory)]) -> Vec<v1::Duplicate> {
+    let Some(((best_member, best), copies)) = group.split_first() else { return Vec::new() };
+    let others = Vec::from_iter(copies.iter().map(|(_, copy)| copy));
+    let mut rows = vec![best_member.to_wire(best, best.extras_beyond(&others))];
+
+    // All expendable copies are deleted together, so none of them may be the keeper of another.
+    let mut keepers = vec![best];
+    for (member, copy) in copies {
+        // People also delete copies by hand, so what two share is named unless the best video has it.
+        let only_here = comparison.only_in(copy, best);
+        let is_expendable = only_here.is_empty()
+            && copy.has_only_audio_of(best)
+            && keepers.iter().any(|keeper| comparison.is_replaced_by(copy, keeper));
+
+        if !is_expendable {
+            keepers.push(copy);
+        }
+        rows.push(v1::Duplicate { is_expendable, ..member.to_wire(copy, only_here) });
+    }
+    rows
+}
+
+impl Member {
+    fn to_wire(self, inventory: &Inventory, only_here: Vec<String>) -> v1::Duplicate {
+        v1::Duplicate {
+            video: Some(inventory.video.clone()),
+            relation: self.relation.into(),
+            start_ms: self.start_ms,
+            freed_bytes: self.freed_bytes,
+            only_here,
+            is_expendable: false,
+        }
     }
 }
 
@@ -172,9 +208,7 @@ fn pair_from_wire(pair: &v1::CopyPair) -> Pair {
 
 /// The groups that free most come first.
 fn groups_of(pairs: &[Pair], catalog: &Catalog, videos: &VideosByAsset) -> Vec<Vec<Member>> {
-    let quality_of =
-        |asset| if videos.contains_key(&asset) { catalog.asset(asset).map(quality) } else { None };
-    let mut groups = group(pairs, quality_of);
+    let mut groups = group(pairs, |asset| quality_of(asset, catalog, videos));
 
     // A file that was uploaded twice has one asset, and so no pair.
     let assets_of = |group: &Group| {
@@ -190,15 +224,21 @@ fn groups_of(pairs: &[Pair], catalog: &Catalog, videos: &VideosByAsset) -> Vec<V
     groups
 }
 
-fn quality(asset: &AssetSummary) -> Quality {
-    Quality {
+/// Returns `None` if the caller sees no video of the asset.
+fn quality_of(id: AssetId, catalog: &Catalog, videos: &VideosByAsset) -> Option<Quality> {
+    let asset = catalog.asset(id)?;
+    let visible = videos.get(&id)?.iter().filter_map(|video| catalog.video(*video));
+    let modified_ms = visible.map(|video| video.file_modified_ms).min()?;
+
+    Some(Quality {
         is_intact: !asset.is_damaged,
         has_audio: asset.has_audio,
         pixels: asset.pixels,
         names_camera: asset.names_camera,
+        has_date: asset.has_date,
         has_original: asset.has_original,
-        file_bytes: asset.uploaded_bytes,
-    }
+        modified_ms: Reverse(modified_ms),
+    })
 }
 
 fn members_of(group: &Group, catalog: &Catalog, videos: &VideosByAsset) -> Vec<Member> {

@@ -6,6 +6,7 @@
 //!   against the metadata before it is listed, counted or quoted.
 //! - Titles are found without an index.
 
+mod additions;
 mod duplicates;
 mod engine;
 mod find;

@@ -27,6 +27,8 @@ pub struct Pair {
 }
 
 /// What makes one of two equally long videos better. The first field that differs decides.
+///
+/// The size of the file is no criterion, because a conversion is often larger than its source.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Quality {
     pub is_intact: bool,
@@ -34,8 +36,11 @@ pub struct Quality {
     pub pixels: u32,
     /// Programs that encode a video again drop the name of its camera.
     pub names_camera: bool,
+    /// Most of them also drop the date in its tags.
+    pub has_date: bool,
     pub has_original: bool,
-    pub file_bytes: u64,
+    /// When the file was last modified. A copy is made after its source, so the older file wins.
+    pub modified_ms: Reverse<u64>,
 }
 
 /// How a copy relates to the best video of its group.
@@ -150,6 +155,18 @@ mod tests {
 
         let copies = vec![(AssetId(0), Relation::Cut { start_ms: 7 })];
         assert_eq!(groups, [Group { best: AssetId(2), copies }]);
+    }
+
+    #[test]
+    fn a_file_with_a_date_is_better_and_then_the_older_file() {
+        let file = |has_date, modified_ms| Quality {
+            has_date,
+            modified_ms: Reverse(modified_ms),
+            ..Quality::default()
+        };
+
+        assert!(file(true, 9) > file(false, 1));
+        assert!(file(false, 1) > file(false, 9));
     }
 
     #[test]

@@ -120,6 +120,8 @@ pub struct AssetSummary {
     pub has_audio: bool,
     pub has_original: bool,
     pub names_camera: bool,
+    /// Whether its file says when it was recorded.
+    pub has_date: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -508,6 +510,7 @@ impl Catalog {
                     has_audio: asset.tracks.iter().any(|track| track.kind == TrackKind::Audio),
                     has_original: asset.original().is_some(),
                     names_camera: asset.footage().camera.is_some(),
+                    has_date: AssetDates::of(asset) != AssetDates::default(),
                 })
             }
             None => None,

@@ -41,6 +41,8 @@ pub struct VideoSummary {
     /// name that it was uploaded with.
     pub file_stem: Box<str>,
     pub created_ms: u64,
+    /// When its file was last modified, or uploaded if that is unknown.
+    pub file_modified_ms: u64,
     pub(super) views: u64,
     /// When the video was last viewed, or uploaded if it has no views.
     pub(super) used_ms: u64,
@@ -275,6 +277,7 @@ impl VideoSummary {
             named_lines: named_lines(&record.file_name).unwrap_or(0),
             name_key,
             created_ms: record.created_ms,
+            file_modified_ms: record.file_modified_ms.unwrap_or(record.created_ms),
             sequence: sequence.map(Box::new),
             text: Searchable::new(fold(&text)),
             has_derived_title: naming.title != record.title,
