@@ -143,6 +143,37 @@ fn damaged_chunks_are_found_counted_and_repaired() {
 }
 
 #[test]
+fn a_replica_or_shard_that_verify_finds_damaged_is_repaired_without_a_scrub() {
+    let cluster = Cluster::start(5, &[]);
+    let tools = cluster.any_node();
+    tools.vsctl(&["scrub", "pause"]).ok();
+
+    for (number, scheme) in (1..).zip(SCHEMES) {
+        let file = repeated_numbered(Clip::Standard, VIDEO_BYTES, number, &cluster.work_dir());
+        let video = Video::store(&tools, &file, &["--redundancy", scheme]);
+        await_healthy(&tools, &[&video]);
+
+        let chunks = tools.items(&["chunk", "ls", &video.id]);
+        let picture = chunks.iter().find(|chunk| chunk["track"] == "v0").expect("it has a picture");
+        // This asks the node's index, and reads no chunk.
+        let copy_on = |node: &Node| {
+            let mut copies = list_chunks(node).into_iter();
+            copies.find(|copy| copy["hash"] == picture["hash"] && copy["asset"] == picture["asset"])
+        };
+        let mut nodes = (0..5).map(|at| cluster.node(at));
+        let node = nodes.find(|node| copy_on(node).is_some()).expect("a node stores it");
+        let damaged = copy_on(node).expect("the node stores it");
+        flip_bit(node, &damaged).expect("the bit is flipped");
+
+        tools.vsctl(&["verify", &file.display().to_string()]);
+        poll_slowly("the copy to be rewritten", || {
+            copy_on(node).filter(|copy| copy["offset"] != damaged["offset"])
+        });
+        node.tools().vsctl(&["chunk", "verify", "--all"]).ok();
+    }
+}
+
+#[test]
 fn the_chunks_of_a_lost_directory_are_repaired_into_another_one() {
     let home = TempDir::new().expect("a temporary folder is created");
     let dirs = ["a", "b"].map(|name| home.path().join(name));
