@@ -59,10 +59,13 @@ async function uploadKnownFilm(page) {
   };
 
   await press(page, 'Upload');
-  await upload('already uploaded by someone else; in Films, visible to admin and ben');
+  await upload(/^Ready;.* visible to admin and ben$/);
 
   await page.reload();
-  await page.locator('form summary').tap();
+  await upload(/^Ready; it was already in the library;.* visible to admin and ben$/);
+
+  await page.reload();
+  await page.getByText('More options').tap();
   await page.getByLabel('Upload even if it is already in the library').check();
   await page.getByLabel('Private').check();
   await upload(/^Ready; visible to admin and ben$/);
@@ -87,7 +90,7 @@ async function allowOneFilm(page) {
   await inspect(page, 'Edit video');
 }
 
-scenario('a child sees its folder and one film, and a film that is uploaded again is not added', {}, () => visit(PHONE, async (page) => {
+scenario('a child sees its folder and one film, and a film that is uploaded again keeps its viewers', {}, () => visit(PHONE, async (page) => {
   const node = await Node.withAccounts();
   const clip = await clock('clip.mp4', 2);
   for (const path of ['Films/Heat', 'Kids/Songs', 'Holiday']) copyVideo(clip, `videos/${path}.mp4`);
@@ -103,6 +106,8 @@ scenario('a child sees its folder and one film, and a film that is uploaded agai
     await accept(bens, await node.vsctl('user', 'invite', 'ben'));
     await uploadKnownFilm(bens);
   });
+  const { items } = JSON.parse(await node.vsctl('ls', '-o', 'json'));
+  assert.equal(items.filter((video) => video.owner === 'ben').length, 2);
 
   await allowOneFilm(page);
   assert.deepEqual(await seenByChild(page), ['Heat', 'Songs']);

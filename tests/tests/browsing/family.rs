@@ -92,28 +92,22 @@ fn a_closed_folder_is_noticed_beside_an_open_one() {
 }
 
 #[test]
-fn a_film_that_is_uploaded_again_is_shown_to_whoever_sees_it() {
+fn a_film_that_is_uploaded_again_keeps_its_viewers_if_the_uploader_sees_it() {
     let Family { library, partner, .. } = Family::start();
     let guest = library.add_user("guest", "uploader");
     let file = library.admin().home().join("videos/Films/Heat.mp4");
     let line = format!("upload {}", file.display());
 
-    answering(&partner, &line, "")
-        .ok()
-        .says(&["nothing was added", "in Films, seen by admin and ben"]);
-    assert_eq!(library.admin().ls(&[]).len(), 3);
+    answering(&partner, &line, "").ok().says(&["added as a new video", "seen by admin and ben"]);
+    assert_eq!(library.admin().ls(&[]).len(), 4);
 
     answering(&guest, &line, "")
         .ok()
         .says(&["added as a new video", "seen by every account but jorg"]);
-    assert_eq!(library.admin().ls(&[]).len(), 4);
+    assert_eq!(library.admin().ls(&[]).len(), 5);
 
     must(&partner, &line);
-    assert_eq!(
-        library.admin().ls(&[]).len(),
-        5,
-        "a script gets a video of its own, as it always has"
-    );
+    assert_eq!(library.admin().ls(&[]).len(), 5, "a script is answered with the same video");
 }
 
 #[test]

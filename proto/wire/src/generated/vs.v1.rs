@@ -767,7 +767,7 @@ pub enum OnDuplicate {
     Error = 2,
     /// As SKIP, but the video is not changed, and stays in the trash if it is there.
     Leave = 3,
-    /// As SKIP, and a video of another account counts too if the caller sees it and the upload is not private.
+    /// As SKIP. For an operator, a video of another account counts too if the upload is not private.
     /// That video is not changed.
     Show = 4,
 }

@@ -17,7 +17,10 @@ use vsd_base::{boxed, call::Call};
 use vsd_core_catalog::videos::Catalog;
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
-    meta::{LibraryCommand, View, table::VideoRecord},
+    meta::{
+        LibraryCommand, View,
+        table::{Scope, VideoRecord},
+    },
 };
 
 use crate::{
@@ -64,6 +67,7 @@ impl Library {
     }
 
     /// Says of each file whether all these videos have it. A pack that is damaged or in the trash does not count.
+    /// Neither does the pack of another account, unless the caller is an operator.
     #[boxed]
     pub(crate) async fn plan_files(
         &self,
@@ -83,6 +87,9 @@ impl Library {
             }
 
             let mut packs = usable_packs(&view, &catalog, &request.files)?;
+            if !caller.has(Scope::Operate) {
+                packs.retain(|pack| pack.access.owner == caller.account());
+            }
             packs.retain(|pack| match pack.videos_of_pack().next() {
                 None => videos.is_empty() && pack.access.owner == caller.account(),
                 Some(_) => pack.videos_of_pack().any(|video| videos.contains(&video)),

@@ -37,13 +37,18 @@ const FILE_NAME_CHARS_MAX: usize = 255;
 /// An upload in advance needs room for so many files of its length.
 const ADVANCE_ROOM_FACTOR: u64 = 4;
 
-fn on_duplicate_of(request: &v1::BeginRequest) -> OnDuplicate {
+/// Returns what to do with a duplicate. Only an operator may be answered with the video of another account. Anybody else
+/// would lose the file when that account purges its video.
+fn on_duplicate_of(caller: &Caller, request: &v1::BeginRequest) -> OnDuplicate {
+    // A node that forwards a request has all scopes, but its caller may not.
+    let is_operator = caller.holder().is_some() && caller.has(Scope::Operate);
+
     match request.on_duplicate() {
-        v1::OnDuplicate::Skip => OnDuplicate::Skip,
+        v1::OnDuplicate::Show if is_operator => OnDuplicate::Show,
+        v1::OnDuplicate::Skip | v1::OnDuplicate::Show => OnDuplicate::Skip,
         v1::OnDuplicate::New => OnDuplicate::New,
         v1::OnDuplicate::Error => OnDuplicate::Error,
         v1::OnDuplicate::Leave => OnDuplicate::Leave,
-        v1::OnDuplicate::Show => OnDuplicate::Show,
     }
 }
 
@@ -55,7 +60,7 @@ pub(super) fn begin_command(
     access: VideoAccess,
 ) -> Result<UploadBegin, Failure> {
     let state = uploader.meta().local();
-    let described = amendment_of(&state.view(), &request)?;
+    let described = amendment_of(&state.view(), caller, &request)?;
     let (exported_id, exported) = exported_video(&state.view(), caller, &request)?.unzip();
     let listing = rules_for(caller, &request, exported_id);
 
@@ -63,7 +68,7 @@ pub(super) fn begin_command(
         "" => VideoId::from_random(rand::random()),
         id => id.parse().map_err(|_| invalid(format!("invalid video id `{id}`")))?,
     };
-    let on_duplicate = on_duplicate_of(&request);
+    let on_duplicate = on_duplicate_of(caller, &request);
     let offered_sha256 =
         (!request.sha256.is_empty()).then(|| vs_wire::hash_from_wire(&request.sha256)).transpose();
 
@@ -163,6 +168,7 @@ fn repaired_asset(view: &View<'_>, video: &str) -> Result<Option<AssetRecord>, F
 /// What a request says of its video.
 pub(super) fn amendment_of(
     view: &View<'_>,
+    caller: &Caller,
     request: &v1::BeginRequest,
 ) -> Result<UploadAmendment, Failure> {
     let title = match request.title.trim() {
@@ -173,7 +179,7 @@ pub(super) fn amendment_of(
     view.folder_rules()?.respell_tag(&mut tags);
 
     Ok(UploadAmendment {
-        on_duplicate: Some(on_duplicate_of(request)),
+        on_duplicate: Some(on_duplicate_of(caller, request)),
         upload: upload_id(&request.upload)?,
         title,
         description: request.description.clone(),
@@ -363,7 +369,44 @@ pub(super) fn invalid(what: impl Into<String>) -> Failure {
 
 #[cfg(test)]
 mod tests {
+    use vs_core::id::AccountId;
+    use vsd_core_state::meta::table::{AccountRecord, AccountRole};
+
     use super::*;
+
+    fn caller_with(role: AccountRole) -> Caller {
+        Caller::looking_as(AccountRecord {
+            id: AccountId::from_random(rand::random()),
+            name: "ana".to_owned(),
+            role,
+            password_hash: None,
+            quota_bytes: None,
+            created_ms: 0,
+            video_bytes: 0,
+            upload_bytes: [].into(),
+            external_id: None,
+            role_issued_s: None,
+            display_name: None,
+            only: None,
+            groups: [].into(),
+            age_limit: None,
+            unrated_in: None,
+        })
+    }
+
+    #[test]
+    fn only_an_operator_is_shown_the_video_of_another_account() {
+        let on_duplicate = v1::OnDuplicate::Show.into();
+        let request = v1::BeginRequest { on_duplicate, ..v1::BeginRequest::default() };
+
+        for (role, expected) in [
+            (AccountRole::Uploader, OnDuplicate::Skip),
+            (AccountRole::Editor, OnDuplicate::Skip),
+            (AccountRole::Operator, OnDuplicate::Show),
+        ] {
+            assert_eq!(on_duplicate_of(&caller_with(role), &request), expected, "{role:?}");
+        }
+    }
 
     #[test]
     fn titles_come_from_file_names() {

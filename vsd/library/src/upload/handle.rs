@@ -227,7 +227,7 @@ impl UploadHandle<'_> {
     pub async fn amend(&self, request: v1::BeginRequest) -> Result<(), Failure> {
         let request = v1::BeginRequest { upload: self.id.to_string(), ..request };
         let caller = &self.call.caller;
-        let amendment = amendment_of(&self.uploader.meta().local().view(), &request)?;
+        let amendment = amendment_of(&self.uploader.meta().local().view(), caller, &request)?;
         let exported = exported_video(&self.uploader.meta().local().view(), caller, &request)?;
         let exported = exported.map(|(video, _)| video);
         let rules = rules_for(caller, &request, exported);
