@@ -4,6 +4,8 @@ use std::path::Path;
 
 use vs_core::text::counted;
 
+use super::litter::SystemPlace;
+
 /// Unknown content with one of these extensions is a damaged video, or one that only the server
 /// recognises.
 const MEDIA_EXTENSIONS: &str = "264 265 3g2 3gp aac ac3 asf avi cine dav divx dv eac3 f4v flac flv h264 h265 hevc ifv \
@@ -32,25 +34,11 @@ pub fn is_media_extension(extension: &str) -> bool {
     MEDIA_EXTENSIONS.split(' ').any(|known| known == extension)
 }
 
-/// Thumbnails, snapshots and deleted files of NAS systems, Windows and macOS, in lower case.
-pub const SYSTEM_FOLDERS: [&str; 11] = [
-    "@eadir",
-    "#recycle",
-    "#snapshot",
-    "@recycle",
-    "@recently-snapshot",
-    "@__thumb",
-    "$recycle.bin",
-    "recycler",
-    "system volume information",
-    "lost+found",
-    "__macosx",
-];
-
+/// Whether the name begins with a dot, or is that of a system's folder such as `@eaDir`.
 pub fn is_hidden(path: &Path) -> bool {
-    let name = path.file_name().unwrap_or_default().to_string_lossy().to_ascii_lowercase();
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
     // A title may begin with an ellipsis.
-    (name.starts_with('.') && !name.starts_with("...")) || SYSTEM_FOLDERS.contains(&name.as_str())
+    (name.starts_with('.') && !name.starts_with("...")) || SystemPlace::of(path).is_some()
 }
 
 /// What browsers and programs that copy or download call a file until it is whole.

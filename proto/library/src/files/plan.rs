@@ -18,7 +18,7 @@ use super::{
         CAMCORDER_EXTENSION, EXPORTED_JSON_ENDING, SkippedKind, is_hidden, is_media_extension,
         lowercase_extension,
     },
-    litter::is_litter_folder,
+    litter::{SystemPlace, is_litter_name},
     takeout::{distinctive_json_names, has_takeout_keys, is_takeout_name},
 };
 
@@ -47,7 +47,7 @@ pub struct UploadPlan {
     pub videos: Vec<PlannedVideo>,
     /// The files that are kept beside the videos. Both are known by their positions in the list.
     pub groups: Vec<FileGroup>,
-    /// The other files that a person would miss, so no hidden ones.
+    /// The other files that a person would miss. Of the hidden files, these are only the videos.
     pub left_out: Vec<usize>,
     /// The chosen folders that are exports, whose JSON says who may see their videos. Only `vsctl` reads that, so their
     /// videos are left out. An empty path stands for the files that were chosen by themselves. Each has the path of one such JSON.
@@ -90,12 +90,25 @@ impl ListedFile {
         self.folder().ancestors().filter(|folder| folder.components().count() > 1)
     }
 
-    fn is_taken(&self, all_files: bool) -> bool {
-        if all_files {
-            !self.subfolders().any(is_litter_folder)
-        } else {
-            !self.subfolders().any(is_hidden) && !is_hidden(&self.path)
-        }
+    fn is_hidden(&self) -> bool {
+        is_hidden(&self.path) || self.subfolders().any(is_hidden)
+    }
+
+    /// Whether it is in a folder that a system has left. The chosen folder counts as the top of its volume.
+    fn is_in_system_folder(&self, folders_with_video: &BTreeSet<&Path>) -> bool {
+        self.subfolders().any(|folder| match SystemPlace::of(folder) {
+            Some(SystemPlace::Anywhere) => true,
+            Some(SystemPlace::Top) => {
+                folder.parent() == Some(self.chosen_folder())
+                    || !folders_with_video.contains(folder)
+            }
+            None => false,
+        })
+    }
+
+    /// Whether the name suggests video, even if the file is hidden.
+    fn may_have_video(&self) -> bool {
+        self.bytes > 0 && self.has_video_name() && !is_litter_name(&self.path)
     }
 
     fn has_video_name(&self) -> bool {
@@ -119,8 +132,9 @@ impl UploadPlan {
     /// With `all_files`, it keeps those that belong to no video too, and hidden ones.
     #[must_use]
     pub fn of(files: &[ListedFile], all_files: bool) -> Self {
-        let mut shown: Vec<_> =
-            (0..files.len()).filter(|at| files[*at].is_taken(all_files)).collect();
+        let (mut shown, hidden): (Vec<_>, Vec<_>) = outside_system_folders(files)
+            .into_iter()
+            .partition(|at| all_files || !files[*at].is_hidden());
         shown.sort_by_cached_key(|at| {
             NaturalKey::of(&files[*at].path.with_extension("").to_string_lossy())
         });
@@ -176,6 +190,7 @@ impl UploadPlan {
 
         let mut plan = Self { videos, exports, ..Self::default() };
         plan.sort_other_files(files, &shown, all_files);
+        plan.left_out.extend(hidden.into_iter().filter(|at| files[*at].may_have_video()));
         plan
     }
 
@@ -211,6 +226,13 @@ impl UploadPlan {
     }
 }
 
+/// Returns the positions of the files that are not in a system's trash, snapshots or previews.
+fn outside_system_folders(files: &[ListedFile]) -> Vec<usize> {
+    let videos = files.iter().filter(|file| file.may_have_video());
+    let folders_with_video = videos.flat_map(ListedFile::subfolders).collect();
+    (0..files.len()).filter(|at| !files[*at].is_in_system_folder(&folders_with_video)).collect()
+}
+
 /// Returns the videos among the files, without proxies and without what only goes with a video.
 fn recordings(files: &[ListedFile], shown: &[usize]) -> Vec<usize> {
     let mut videos = Vec::from_iter(shown.iter().map(|at| (*at, files[*at].path.as_path())));
@@ -243,16 +265,37 @@ fn listings_of<'a>(paths: impl Iterator<Item = &'a Path>) -> BTreeMap<&'a Path, 
 mod tests {
     use super::*;
 
+    fn listed(paths: &[&str]) -> Vec<ListedFile> {
+        let file = |path: &&str| ListedFile {
+            path: path.into(),
+            bytes: 1,
+            has_video_type: false,
+            json_keys: None,
+        };
+        paths.iter().map(file).collect()
+    }
+
     fn plan(paths: &[&str]) -> UploadPlan {
-        UploadPlan::of(
-            &Vec::from_iter(paths.iter().map(|path| ListedFile {
-                path: path.into(),
-                bytes: 1,
-                has_video_type: false,
-                json_keys: None,
-            })),
-            false,
-        )
+        UploadPlan::of(&listed(paths), false)
+    }
+
+    #[test]
+    fn a_video_in_a_misplaced_trash_can_is_missed_or_uploaded() {
+        let files = listed(&[
+            "card/DCIM/RECYCLER/a.mp4",
+            "card/RECYCLER/b.mp4",
+            "card/DCIM/@eaDir/c.mp4",
+            "card/copy/.Spotlight-V100/store.db",
+        ]);
+        assert_eq!(UploadPlan::of(&files, false).left_out, [0]);
+
+        let videos = vec![PlannedVideo { file: 0, subtitles: Vec::new(), poster: None }];
+        assert_eq!(UploadPlan::of(&files, true), UploadPlan { videos, ..UploadPlan::default() });
+    }
+
+    #[test]
+    fn a_folder_called_recycler_is_an_ordinary_folder() {
+        assert_eq!(plan(&["card/Recycler/a.mp4"]).videos.len(), 1);
     }
 
     #[test]

@@ -6,42 +6,57 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use vs_library::files::litter::is_litter_folder;
-
 /// What a folder has, each sorted by name.
 #[derive(Debug, Default)]
 pub(crate) struct Entries {
-    /// With the links to files.
+    /// With the links to files, and the entries whose type cannot be read.
     pub(crate) files: Vec<PathBuf>,
     pub(crate) folders: Vec<PathBuf>,
     /// Links to folders, and links that lead nowhere.
     pub(crate) other_links: Vec<PathBuf>,
+    /// Why the folder could not be listed to its end.
+    pub(crate) error: Option<io::Error>,
 }
 
 impl Entries {
     pub(crate) fn is_empty(&self) -> bool {
         self.files.is_empty() && self.folders.is_empty() && self.other_links.is_empty()
     }
-}
 
-pub(crate) fn entries(folder: &Path) -> io::Result<Entries> {
-    let mut entries = Entries::default();
-    for entry in fs::read_dir(folder)? {
-        let entry = entry?;
-        let path = entry.path();
-        if entry.file_type()?.is_dir() {
-            entries.folders.push(path);
-        } else if path.is_file() {
-            entries.files.push(path);
-        } else if path.is_dir() || !path.exists() {
-            entries.other_links.push(path);
+    fn read(&mut self, folder: &Path) -> io::Result<()> {
+        for entry in fs::read_dir(folder)? {
+            let entry = entry?;
+            let path = entry.path();
+            match entry.file_type() {
+                Ok(kind) if kind.is_dir() => self.folders.push(path),
+                Ok(kind) if kind.is_symlink() => self.add_link(path),
+                // A pipe, a socket or a device has no content to store.
+                Ok(kind) if !kind.is_file() => {}
+                // An entry whose type cannot be read fails later and alone, when it is opened.
+                Ok(_) | Err(_) => self.files.push(path),
+            }
+        }
+        Ok(())
+    }
+
+    fn add_link(&mut self, link: PathBuf) {
+        if link.is_file() {
+            self.files.push(link);
+        } else if link.is_dir() || !link.exists() {
+            self.other_links.push(link);
         }
     }
+}
+
+/// Lists a folder. After an error, it returns the entries that came before that.
+pub(crate) fn entries(folder: &Path) -> Entries {
+    let mut entries = Entries::default();
+    entries.error = entries.read(folder).err();
 
     entries.files.sort();
     entries.folders.sort();
     entries.other_links.sort();
-    Ok(entries)
+    entries
 }
 
 /// Why a file, a folder or a link is not read. Otherwise it is noted as `visited`. A link must not
@@ -68,11 +83,4 @@ pub(crate) fn reason_to_skip(
     } else {
         None
     }
-}
-
-/// Whether a folder has only what a system has left. A repair of the file system puts the user's files into `lost+found`.
-pub(crate) fn is_system_folder(folder: &Path) -> bool {
-    let has_recovered_files = folder.ends_with("lost+found")
-        && fs::read_dir(folder).is_ok_and(|mut all| all.next().is_some());
-    is_litter_folder(folder) && !has_recovered_files
 }

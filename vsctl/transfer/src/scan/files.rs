@@ -3,7 +3,6 @@
 
 use std::{
     collections::{HashSet, VecDeque},
-    io,
     path::{Path, PathBuf},
     time::Duration,
 };
@@ -25,12 +24,14 @@ use super::{
         bluray,
         dvd::{self, Dvd},
     },
-    entries::{Entries, entries, is_system_folder, reason_to_skip},
+    entries::{Entries, entries, reason_to_skip},
     inventory::{Inventory, KeepPlan, Selection},
     list::read_list,
+    litter::is_litter_folder,
     selection::FolderOptions,
     sidecars::{detail_files::DetailFiles, find::SidecarFinder, takeout::is_year_folder},
     skipped::SkippedFiles,
+    unreadable::unlistable,
 };
 
 /// The index of VobSub, and PGS.
@@ -208,13 +209,6 @@ impl Scan<'_> {
         self.found.warnings.push(sanitize(text));
     }
 
-    fn add_unlistable(&mut self, folder: &Path, error: io::Error) {
-        let shown = folder.display().to_string();
-        let failure =
-            Failure::new(ErrorCode::LocalFile, format!("cannot list {shown}")).because(error);
-        self.found.inputs.push(Err((shown, failure)));
-    }
-
     /// Adds a folder that was named without `-r`. It has to be a disc.
     fn add_disc(&mut self, folder: &Path) {
         let has_clips = |below: &&str| !bluray::clips(&folder.join(below)).is_empty();
@@ -283,9 +277,8 @@ impl Scan<'_> {
         // Links come last, so that a folder that has a place of its own is found there.
         while let Some(folder) = folders.pop().or_else(|| links.pop_front()) {
             let is_below = folder != root;
-            if is_below
-                && (is_system_folder(&folder) || (is_hidden(&folder) && !self.options.all_files))
-            {
+            let is_left_out = is_hidden(&folder) && !self.options.all_files;
+            if is_below && (is_left_out || is_litter_folder(&folder, root)) {
                 self.add_hidden(root, folder);
                 continue;
             }
@@ -312,21 +305,19 @@ impl Scan<'_> {
         scope: Scope,
         visited: &mut HashSet<PathBuf>,
     ) -> Entries {
-        let entries = match entries(folder) {
-            Ok(entries) => entries,
-            Err(error) => {
-                self.add_unlistable(folder, error);
-                return Entries::default();
-            }
-        };
+        let entries = entries(folder);
+        if let Some(error) = &entries.error {
+            self.found.inputs.push(Err((folder.display().to_string(), unlistable(folder, error))));
+        }
+        let is_complete = entries.error.is_none();
 
         let options = self.options;
         let is_selected = |file: &Path| scope == Scope::Disc || options.selects(root, file);
-        if entries.is_empty() && folder != root && !options.excludes(root, folder) {
+        if is_complete && entries.is_empty() && folder != root && !options.excludes(root, folder) {
             self.inventory.add_empty_folder(folder, is_selected(folder));
         }
 
-        let is_dvd = self.add_dvd(folder, is_selected);
+        let is_dvd = is_complete && self.add_dvd(folder, is_selected);
         let mut clips = bluray::clips(folder);
         clips.retain(|clip| is_selected(clip) && !is_empty(clip));
         clips.iter().for_each(|clip| self.add(clip.clone()));
@@ -356,11 +347,13 @@ impl Scan<'_> {
         let mut folders = vec![top];
 
         while let Some(folder) = folders.pop() {
-            let entries = entries(&folder).unwrap_or_default();
+            let entries = entries(&folder);
             for file in entries.files.into_iter().filter(|file| self.options.selects(root, file)) {
                 self.inventory.skip(file, SkippedKind::Hidden);
             }
-            if !is_system_folder(&folder) {
+            if is_litter_folder(&folder, root) {
+                self.inventory.mark_as_litter(folder);
+            } else {
                 folders.extend(entries.folders);
             }
         }
@@ -510,5 +503,25 @@ mod tests {
             collect_inputs(&twice, None, &FolderOptions::default()).unwrap_err().code,
             ErrorCode::Invalid
         );
+    }
+
+    #[test]
+    fn a_video_in_a_misplaced_trash_can_fails_the_upload_or_is_uploaded() {
+        let card = tempfile::tempdir().unwrap();
+        let paths = [card.path().to_owned()];
+        for folder in [".Trashes/501", "DCIM/.Trashes/501"] {
+            fs::create_dir_all(card.path().join(folder)).unwrap();
+            fs::write(card.path().join(folder).join("a.mp4"), b"FLV\x01\x05").unwrap();
+        }
+        let misplaced = card.path().join("DCIM/.Trashes/501/a.mp4");
+
+        let mut options = FolderOptions { recursive: true, ..FolderOptions::default() };
+        let skipped = find_inputs(&paths, None, &options).unwrap().skipped;
+        assert_eq!(skipped.check_no_video().unwrap_err().why, [misplaced.display().to_string()]);
+
+        options.all_files = true;
+        let found = find_inputs(&paths, None, &options).unwrap();
+        assert_eq!(found.inputs, [Ok(Input::File(misplaced, Vec::new()))]);
+        assert_eq!(found.skipped.check_no_video(), Ok(()));
     }
 }

@@ -201,6 +201,11 @@ impl Inventory {
         self.skipped.add(path, kind);
     }
 
+    /// Notes that the skipped files of this folder are a system's.
+    pub(super) fn mark_as_litter(&mut self, folder: PathBuf) {
+        self.skipped.add_litter_folder(folder);
+    }
+
     /// Notes that a video takes tracks or details from a file.
     pub(super) fn link(&mut self, file: &Path, video: &Path) {
         self.links.entry(file.to_owned()).or_default().push(video.to_owned());
@@ -299,7 +304,7 @@ impl Inventory {
 
         for top in tops.values() {
             self.top = top.clone();
-            let listed = entries(&Path::new(".").join(&top.path)).unwrap_or_default().files;
+            let listed = entries(&Path::new(".").join(&top.path)).files;
 
             for path in listed.iter().filter_map(|path| Some(top.path.join(path.file_name()?))) {
                 let is_unfinished = SkippedKind::of(&path) == SkippedKind::Unfinished;

@@ -2,18 +2,16 @@
 
 use std::{
     collections::{HashSet, VecDeque},
-    fs::File,
-    io::{self, Read},
+    io,
     path::{Path, PathBuf},
 };
 
 use vs_core::error::{ErrorCode, Failure};
-use vs_library::files::{litter::is_litter_name, sent::is_finder_metadata};
 
-use super::entries::{entries, is_system_folder, reason_to_skip};
-
-/// Enough for the signature of the Finder's files.
-const HEAD_BYTES: u64 = 8;
+use super::{
+    entries::{entries, reason_to_skip},
+    litter::{is_litter_file, is_litter_folder},
+};
 
 #[derive(Debug, Default)]
 pub struct LocalTree {
@@ -64,33 +62,19 @@ impl LocalTree {
             // A link that leads nowhere may be one to a disk that is not mounted.
             if !folder.exists() {
                 self.files.push(folder);
-            } else if is_below && is_system_folder(&folder) {
+            } else if is_below && is_litter_folder(&folder, root) {
                 self.litter.push(folder);
             } else if reason_to_skip(&folder, is_below.then_some(root), visited).is_none() {
-                match entries(&folder) {
-                    Ok(entries) => {
-                        let (litter, files): (Vec<_>, Vec<_>) =
-                            entries.files.into_iter().partition(|it| is_litter(it));
-                        self.litter.extend(litter);
-                        self.files.extend(files);
-                        folders.extend(entries.folders.into_iter().rev());
-                        links.extend(entries.other_links);
-                    }
-                    Err(error) => self.unlisted.push((folder, error)),
-                }
+                let entries = entries(&folder);
+                let (litter, files): (Vec<_>, Vec<_>) =
+                    entries.files.into_iter().partition(|file| is_litter_file(file));
+                self.litter.extend(litter);
+                self.files.extend(files);
+                self.unlisted.extend(entries.error.map(|error| (folder, error)));
+
+                folders.extend(entries.folders.into_iter().rev());
+                links.extend(entries.other_links);
             }
         }
     }
-}
-
-/// A name that begins with `._` may also be a person's choice, so its content decides.
-fn is_litter(file: &Path) -> bool {
-    let name = file.file_name().unwrap_or_default().to_string_lossy();
-    if !name.starts_with("._") {
-        return is_litter_name(file);
-    }
-
-    let mut head = Vec::new();
-    let read = File::open(file).and_then(|file| file.take(HEAD_BYTES).read_to_end(&mut head));
-    read.is_ok() && is_finder_metadata(&name, &head)
 }

@@ -14,30 +14,38 @@ use vs_library::files::{
     litter::is_litter_name,
 };
 
-use super::{content::is_media, discs::dvd::may_be_bluray_image, entries::is_system_folder};
+use super::{content::is_media, discs::dvd::may_be_bluray_image};
 
 /// The most skipped files that are named.
 const NAMED_MAX: usize = 10;
 
 #[derive(Debug, Default)]
-pub struct SkippedFiles(Vec<(PathBuf, SkippedKind)>);
+pub struct SkippedFiles {
+    files: Vec<(PathBuf, SkippedKind)>,
+    /// The files of these folders are counted, but nobody misses them.
+    litter_folders: HashSet<PathBuf>,
+}
 
 impl SkippedFiles {
     pub fn add(&mut self, path: PathBuf, kind: SkippedKind) {
-        self.0.push((path, kind));
+        self.files.push((path, kind));
+    }
+
+    pub(super) fn add_litter_folder(&mut self, folder: PathBuf) {
+        self.litter_folders.insert(folder);
     }
 
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.files.is_empty()
     }
 
     pub(crate) fn of_kind(&self, wanted: SkippedKind) -> impl Iterator<Item = &PathBuf> {
-        self.0.iter().filter(move |(_, kind)| *kind == wanted).map(|(path, _)| path)
+        self.files.iter().filter(move |(_, kind)| *kind == wanted).map(|(path, _)| path)
     }
 
     /// Forgets the files that were read after all.
     pub fn remove(&mut self, read: &HashSet<PathBuf>) {
-        self.0.retain(|(path, _)| !read.contains(path));
+        self.files.retain(|(path, _)| !read.contains(path));
     }
 
     /// Returns the lines that name the first of the files that a person may miss, and say how to keep them.
@@ -77,15 +85,18 @@ impl SkippedFiles {
 
     /// Lists the files without the litter of operating systems.
     fn missed(&self) -> impl Iterator<Item = &(PathBuf, SkippedKind)> {
-        let is_litter =
-            |path: &Path| is_litter_name(path) || path.parent().is_some_and(is_system_folder);
-        self.0.iter().filter(move |(path, _)| !is_litter(path))
+        let is_litter = |path: &Path| {
+            is_litter_name(path)
+                || path.parent().is_some_and(|folder| self.litter_folders.contains(folder))
+        };
+        self.files.iter().filter(move |(path, _)| !is_litter(path))
     }
 
     /// Returns a summary such as `3 other files skipped (2 pictures, 1 hidden)`. Files in `stored` are not counted.
     pub fn summary(&self, stored: &HashSet<&String>) -> Option<String> {
         let mut counts = BTreeMap::<SkippedKind, usize>::new();
-        for (_, kind) in self.0.iter().filter(|(it, _)| !stored.contains(&it.display().to_string()))
+        for (_, kind) in
+            self.files.iter().filter(|(it, _)| !stored.contains(&it.display().to_string()))
         {
             *counts.entry(*kind).or_default() += 1;
         }

@@ -8,7 +8,7 @@ use axum::{
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use vs_library::files::kinds::SYSTEM_FOLDERS;
+use vs_library::files::litter::{PREVIEW_FOLDERS, VOLUME_FOLDERS};
 use vs_wire::{
     failure_from_wire,
     v1::{self, SessionState},
@@ -95,15 +95,20 @@ fn form(call: &Call, folder: Markup) -> Markup {
             input type="hidden" name="on_trashed" value="skip";
             // This has to come before the file.
             input type="hidden" name="keep_unplayable" value="true";
-            #drop data-system-folders=(SYSTEM_FOLDERS.join("/")) {
+            #drop data-preview-folders=(PREVIEW_FOLDERS.join("/"))
+                data-volume-folders=(VOLUME_FOLDERS.join("/")) {
                 p #chosen role="status" {}
                 label { span { "Choose videos" } input #files type="file" name="file" required; }
                 label hidden {
                     span { "Choose a folder" } input #directory type="file" webkitdirectory;
                 }
             }
+            details #left-out hidden {
+                summary { "Files that will not be uploaded" }
+                ul.paths tabindex="0" aria-label="Files that will not be uploaded" {}
+            }
             label.row #all-files hidden {
-                input type="checkbox";
+                input type="checkbox" name="all_files" value="true";
                 "Keep all other files too, even those that belong to no video"
             }
             (folder)
@@ -113,7 +118,7 @@ fn form(call: &Call, folder: Markup) -> Markup {
                     "Private: only me and library administrators"
                 }
             }
-            details {
+            details #more-options {
                 summary { "More options" }
                 .fields {
                     label { "Title" input name="title" placeholder="Defaults to the file name"; }
@@ -136,6 +141,11 @@ fn form(call: &Call, folder: Markup) -> Markup {
         p #tally role="status" {}
         p #kept role="status" {}
         p #albums aria-live="polite" {}
+        section #unstored.note hidden aria-labelledby="unstored-count" {
+            .heading { h2 #unstored-count aria-live="polite" {} button { "Clear the list" } }
+            p { "Keep your own copies of these files. The list stays in this browser until you clear it." }
+            #unstored-files {}
+        }
         ul #transfers {}
         template {
             li.panel {

@@ -18,6 +18,7 @@ use super::{
     image::{self, ImageError, SECTOR_BYTES},
     piece::Piece,
 };
+use crate::scan::unreadable::{unlistable, unreadable};
 
 /// The first bytes of the index of a title set.
 const INDEX_MAGIC: &[u8; 12] = b"DVDVIDEO-VTS";
@@ -45,9 +46,7 @@ impl Dvd {
             let files = fs::read_dir(path).and_then(|entries| {
                 entries.map(|entry| Ok(Piece::whole(&entry?.path()))).collect()
             });
-            let what = format!("cannot list {}", path.display());
-            let files =
-                files.map_err(|why| Failure::new(ErrorCode::LocalFile, what).because(why))?;
+            let files = files.map_err(|error| unlistable(path, &error))?;
             return Ok(Self::of(files, set));
         }
         if !is_image_name(path) || !path.is_file() {
@@ -170,7 +169,7 @@ fn refusal(image: &Path, why: ImageError) -> Failure {
         ImageError::Damaged => Failure::new(ErrorCode::MediaRejected, what)
             .because("it is truncated or damaged")
             .hint("recreate the image, or unpack what is left of it and upload that folder"),
-        ImageError::Unreadable(error) => Failure::new(ErrorCode::LocalFile, what).because(error),
+        ImageError::Unreadable(error) => unreadable(image, &error),
     }
 }
 
