@@ -27,6 +27,7 @@ use vsctl_transfer::{
         files::{Input, InputResult},
         inventory::KeepPlan,
         skipped::SkippedFiles,
+        unreadable::ReadFault,
     },
     upload::{
         albums::UploadedFolders,
@@ -136,6 +137,8 @@ struct BatchResult {
     folders: UploadedFolders,
     /// The videos that were left in the trash.
     trashed: BTreeSet<String>,
+    /// The inputs that cannot be read, and why.
+    unreadable: Vec<(PathBuf, ReadFault)>,
     /// Where the files of each input go.
     recipients: HashMap<PathBuf, Recipient>,
     /// The same for the videos that were left in the trash.
@@ -166,7 +169,13 @@ impl Batch {
             let outcome = match input {
                 Ok(input) => self.upload(&input, known, &slot, &reporter, app).await,
                 Err((path, failure)) => {
-                    UploadOutcome { path, failure: Some(failure), ..UploadOutcome::default() }
+                    let input = PathBuf::from(&path);
+                    UploadOutcome {
+                        path,
+                        input,
+                        failure: Some(failure),
+                        ..UploadOutcome::default()
+                    }
                 }
             };
 
@@ -176,7 +185,7 @@ impl Batch {
                 slot.cancel_next();
                 return Some(outcome).filter(|outcome| outcome.failure.is_none());
             }
-            if outcome.failure.is_some() && !self.continue_on_error {
+            if outcome.failure.as_ref().is_some_and(|failure| self.stops_after(failure)) {
                 stop.store(true, Ordering::Relaxed);
                 slot.cancel_next();
             }
@@ -214,6 +223,12 @@ impl Batch {
             remember_hashes(hashes, &result.hashes);
         }
         Box::pin(self.finish(result, total, app)).await
+    }
+
+    /// Whether the files after this failure are left. An unreadable file fails alone, because the rest of a failing card is
+    /// worth saving at once.
+    fn stops_after(&self, failure: &Failure) -> bool {
+        !self.continue_on_error && ReadFault::of(failure).is_none()
     }
 
     /// Returns the cache of a command that uploads folders. Files that are named one by one are always read.
@@ -254,6 +269,12 @@ impl Batch {
             result.recipients.extend(result.trashed_recipients.drain());
         }
 
+        // A proxy may be all that is left of an unreadable clip, so its companions are kept too.
+        if self.has_folder() {
+            let inputs = result.unreadable.iter().map(|(input, _)| input.clone());
+            result.recipients.extend(inputs.map(|input| (input, Recipient::Folder)));
+        }
+
         // After a failure of the library, each pack would wait for the same failure.
         if !result.is_worth_resuming || result.done > 0 {
             let reporter = app.ui.progress_reporter();
@@ -264,7 +285,7 @@ impl Batch {
             output::list(&app.style, &UPLOAD_OUTCOMES, &result.rows, None)?;
         }
         // The error of the only video says all.
-        if total != 1 || result.failed == 0 {
+        if total != 1 || result.failed == 0 || !result.kept.failures.is_empty() {
             kept::print_problems(&result.kept, app);
         }
         if total != 1 || !self.skipped.is_empty() || Self::other_files_text(&result).is_some() {
@@ -487,8 +508,10 @@ impl Batch {
     }
 
     fn exit_code(&self, result: BatchResult, total: usize) -> anyhow::Result<Exit> {
-        let Some(first) = result.first_failure else { return Ok(Exit::Ok) };
-        if result.done == 0 {
+        let Some(first) = &result.first_failure else { return Ok(Exit::Ok) };
+        let has_kept_files = !result.kept.added.is_empty() || !result.kept.known.is_empty();
+        let is_partly_read = !result.unreadable.is_empty() && has_kept_files;
+        if result.done == 0 && !is_partly_read {
             // Each failure was reported already.
             return Ok(first.code.exit_status());
         }
@@ -502,7 +525,11 @@ impl Batch {
         if skipped > 0 {
             failure = failure.because(format!("{} failed, {skipped} not attempted", result.failed));
         }
-        if !self.continue_on_error {
+
+        let has_other_failures = result.failed > result.unreadable.len();
+        if result.has_failing_medium() {
+            failure = failure.hint(ReadFault::Medium.hint());
+        } else if has_other_failures && !self.continue_on_error {
             failure = failure.hint("to continue when a file fails, add `--continue-on-error`");
         }
         Err(failure.into())
@@ -537,6 +564,9 @@ impl BatchResult {
                 if row.trashed { &mut self.trashed_recipients } else { &mut self.recipients };
             recipients.insert(outcome.input.clone(), recipient);
         }
+        if let Some(fault) = outcome.failure.as_ref().and_then(ReadFault::of) {
+            self.unreadable.push((outcome.input.clone(), fault));
+        }
         self.rows.push(row);
         self.records.extend(outcome.record);
         self.hashes.extend(outcome.stamped_hash.map(|hash| (outcome.input, hash)));
@@ -554,6 +584,10 @@ impl BatchResult {
             }
             None => self.done += 1,
         }
+    }
+
+    fn has_failing_medium(&self) -> bool {
+        self.unreadable.iter().any(|(_, fault)| *fault == ReadFault::Medium)
     }
 
     /// Fails if another run could keep the albums, so that a script does not delete their folders before that.

@@ -11,7 +11,10 @@ use vs_core::{
     text::{counted, sanitize, shell_quote_path},
 };
 use vsctl_terminal::app::App;
-use vsctl_transfer::{scan::skipped::SkippedFiles, upload::keep::KeepReport};
+use vsctl_transfer::{
+    scan::{skipped::SkippedFiles, unreadable::ReadFault},
+    upload::keep::KeepReport,
+};
 
 /// Returns a count such as `8 other files kept (2 of them were already)`, or `None` if no file counts.
 pub(super) fn count_text(report: &KeepReport, counts: impl Fn(&Path) -> bool) -> Option<String> {
@@ -51,8 +54,13 @@ pub(super) fn check_complete(report: &KeepReport) -> Result<(), Failure> {
         return Ok(());
     }
 
-    Err(Failure::new(ErrorCode::Partial, "not all files were kept")
-        .hint("keep your files, and run the same command again once the errors above are fixed"))
+    let mut faults = report.failures.iter().filter_map(ReadFault::of);
+    let hint = if faults.any(|fault| fault == ReadFault::Medium) {
+        ReadFault::Medium.hint()
+    } else {
+        "keep your files, and run the same command again once the errors above are fixed"
+    };
+    Err(Failure::new(ErrorCode::Partial, "not all files were kept").hint(hint))
 }
 
 /// Tells a dry run's user what the upload would leave out.

@@ -128,10 +128,10 @@ pub(crate) struct UploadArgs {
     /// If trashed: restore or skip [default: ask/private]
     #[arg(long, value_name = "WHAT", hide_possible_values = true, conflicts_with = "watch")]
     on_trashed: Option<OnTrashed>,
-    /// Verify stored duplicates; replace damaged ones
+    /// Reread files and duplicates; replace damaged ones
     #[arg(long, conflicts_with_all = ["on_duplicate", "watch"])]
     verify: bool,
-    /// Continue on failure; exits 9 if only some fail
+    /// Continue after any failure; exits 9 if some fail
     #[arg(long)]
     continue_on_error: bool,
     #[command(flatten)]

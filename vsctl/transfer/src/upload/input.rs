@@ -62,10 +62,17 @@ pub(super) async fn upload_input(
         });
     }
 
-    // This is not part of the key of a resume record, so an upload can go on without the terminal.
-    options.on_duplicate = plan::on_duplicate(&options, context.ui.can_prompt());
+    let mut earlier = resume_file.as_mut().and_then(ResumeFile::read);
 
-    let earlier = resume_file.as_mut().and_then(ResumeFile::read);
+    // An earlier run may have misread the file, so `--verify` does not rely on the hash in its record.
+    if transfer.verifies_duplicates
+        && let Source::File(file) = &source
+        && let Some(remembered) = earlier.as_ref().and_then(|record| record.sha256)
+        && hash_with_progress(file, &file_name, &task).await? != Some(remembered)
+    {
+        earlier = None;
+    }
+
     let setup = Setup {
         origin: origin_of(transfer.session, earlier.as_ref()),
         file_size: source.size(),
@@ -197,6 +204,9 @@ async fn open_source(
             let file =
                 if is_original { FileSource::open_whole(path) } else { FileSource::open(path) }?;
             file.wait_until_quiet().await?;
+            if transfer.verifies_duplicates {
+                file.evict().await?;
+            }
             let file_name = file.file_name();
             (Source::File(file), file_name)
         }

@@ -1,10 +1,11 @@
 //! Keeps what a folder has beside the bytes of its videos: their paths, their companions, and its other files.
 //!
-//! Invariant: only files that are missing from the library are sent, and none replaces another.
+//! Invariants:
+//! - Only files that are missing from the library are sent, and none replaces another.
+//! - A file that cannot be read fails alone. Its pack is stored without it.
 
 use std::{
     collections::{BTreeSet, HashMap},
-    io,
     path::{Path, PathBuf},
 };
 
@@ -15,7 +16,7 @@ use vs_core::{
     hash::Hash,
     id::VideoId,
 };
-use vs_export::written_files::content_of;
+use vs_export::checksum::{ReadFrom, length_and_hash};
 use vs_library::{
     kept::{
         Content, Extent, FILES_MAX, KeptFile, Pack, archive::EntryKind, path::KeptPath,
@@ -27,11 +28,15 @@ use vs_wire::v1::{self, FilePlan, FileState};
 use vsctl_base::{context::Context, ui::ProgressReporter};
 
 use super::{
-    pack::{PackedFile, modified_ms, upload_pack},
+    pack::{FailedFile, PackError, PackedFile, modified_ms, upload_pack},
+    source::evict_file,
     transfer::{TransferOptions, UploadOutcome},
 };
 use crate::{
-    scan::inventory::{KeepPlan, LocalFile, Origin, PlannedGroup, PlannedVideo},
+    scan::{
+        inventory::{KeepPlan, LocalFile, Origin, PlannedGroup, PlannedVideo},
+        unreadable::unreadable,
+    },
     verify::check_files,
 };
 
@@ -44,7 +49,7 @@ const UNREAD: Hash = Hash([0; 32]);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Recipient {
     Video(VideoId),
-    /// Its video is another account's, so they become files of their folder.
+    /// Its video cannot be read, or is another account's, so they become files of their folder.
     Folder,
 }
 
@@ -174,12 +179,9 @@ impl Keeper<'_> {
         let mut files = Vec::new();
         let mut offset = 0;
         for part in parts {
-            let content = content_of(&part.path).await?;
-            files.push(describe(
-                part,
-                Content::Part(Extent { offset, bytes: content.bytes, sha256: content.sha256 }),
-            )?);
-            offset += content.bytes;
+            let (bytes, sha256) = hash_file(&part.path).await?;
+            files.push(describe(part, Content::Part(Extent { offset, bytes, sha256 }))?);
+            offset += bytes;
         }
         Ok(files)
     }
@@ -197,9 +199,9 @@ impl Keeper<'_> {
 
         let mut files = Vec::new();
         for file in &group.files {
-            match PackedFile::open(&file.path, self.path_of(file)) {
+            match self.open(file).await {
                 Ok(file) => files.push(file),
-                Err(error) => report.failures.push(unreadable(&file.path, &error)),
+                Err(failure) => report.failures.push(failure),
             }
         }
 
@@ -224,17 +226,23 @@ impl Keeper<'_> {
             if let Err(failure) =
                 self.keep_files(some, &pack, subject.as_deref(), &mut report).await
             {
-                let is_local = failure.code == ErrorCode::LocalFile;
                 report.failures.push(not_kept(some, failure));
-                if !is_local {
-                    break;
-                }
+                break;
             }
         }
         report
     }
 
-    /// Sends the files that are missing from the library as one pack.
+    async fn open(&self, file: &LocalFile) -> Result<PackedFile, Failure> {
+        let packed = PackedFile::open(&file.path, self.path_of(file))
+            .map_err(|error| unreadable(&file.path, &error))?;
+        if self.transfer.verifies_duplicates && packed.entry.kind != EntryKind::EmptyFolder {
+            evict_file(&file.path).await?;
+        }
+        Ok(packed)
+    }
+
+    /// Sends the files that are missing from the library as one pack. A file that cannot be read is only noted in the report.
     async fn keep_files(
         &self,
         files: &[PackedFile],
@@ -242,55 +250,75 @@ impl Keeper<'_> {
         subject: Option<&str>,
         report: &mut KeepReport,
     ) -> Result<(), Failure> {
-        let plans = self.plan(files, pack).await?;
+        let mut missing = Vec::new();
+        for (file, plan) in self.plan(files, pack, report).await? {
+            if plan == FilePlan::Kept || self.context.dry_run {
+                report.count(&file, plan);
+            } else {
+                missing.push((file, plan));
+            }
+        }
 
-        let missing = files.iter().zip(&plans).filter(|(_, plan)| **plan != FilePlan::Kept);
-        let missing = Vec::from_iter(missing.map(|(file, _)| file.clone()));
-        if !missing.is_empty() && !self.context.dry_run {
-            upload_pack(
-                &missing,
+        while !missing.is_empty() {
+            let files = Vec::from_iter(missing.iter().map(|(file, _)| file.clone()));
+            match upload_pack(
+                &files,
                 pack.clone(),
                 subject,
                 self.transfer,
                 self.reporter,
                 self.context,
             )
-            .await?;
+            .await
+            {
+                Ok(()) => break,
+                Err(PackError::File(failed)) => {
+                    remove_unreadable(&mut missing, failed, report).await
+                }
+                Err(PackError::Upload(failure)) => return Err(failure),
+            }
         }
 
-        files.iter().zip(plans).for_each(|(file, plan)| report.count(file, plan));
+        for (file, plan) in missing {
+            report.count(&file, plan);
+        }
         Ok(())
     }
 
-    /// Asks what the library has of each file. Only those whose paths it knows are read for that.
-    async fn plan(&self, files: &[PackedFile], pack: &Pack) -> Result<Vec<FilePlan>, Failure> {
-        let unread = |file: &PackedFile| v1::LocalFile {
-            path: file.entry.path.as_str().to_owned(),
-            sha256: if file.entry.kind == EntryKind::EmptyFolder {
-                Vec::new()
-            } else {
-                UNREAD.0.to_vec()
-            },
-        };
-        let mut request = v1::PlanFilesRequest {
-            videos: pack.videos.iter().map(VideoId::to_string).collect(),
-            files: files.iter().map(unread).collect(),
-        };
+    /// Asks what the library has of each file. Only those whose paths it knows are read for that, and are left out if that fails.
+    async fn plan(
+        &self,
+        files: &[PackedFile],
+        pack: &Pack,
+        report: &mut KeepReport,
+    ) -> Result<Vec<(PackedFile, FilePlan)>, Failure> {
+        let by_path = Vec::from_iter(files.iter().map(|file| to_wire(file, UNREAD)));
+        let mut plans = self.ask(by_path, pack).await?;
 
-        let mut plans = self.ask(request.clone()).await?;
-        if plans.contains(&FilePlan::Changed) {
-            for ((asked, file), plan) in request.files.iter_mut().zip(files).zip(&plans) {
-                if *plan == FilePlan::Changed && file.entry.kind != EntryKind::EmptyFolder {
-                    asked.sha256 = content_of(&file.local).await?.sha256.0.to_vec();
+        let mut readable = Vec::new();
+        let mut by_content = Vec::new();
+        for (file, plan) in files.iter().zip(&plans) {
+            let mut sha256 = UNREAD;
+            if *plan == FilePlan::Changed && file.entry.kind != EntryKind::EmptyFolder {
+                match hash_file(&file.local).await {
+                    Ok((_, hash)) => sha256 = hash,
+                    Err(failure) => {
+                        report.failures.push(failure);
+                        continue;
+                    }
                 }
             }
-            plans = self.ask(request.clone()).await?;
+            readable.push(file.clone());
+            by_content.push(to_wire(file, sha256));
         }
 
-        if self.transfer.verifies_duplicates && !self.context.dry_run {
-            self.forget_damaged(request.files, &mut plans).await?;
+        if plans.contains(&FilePlan::Changed) {
+            plans = self.ask(by_content.clone(), pack).await?;
         }
-        Ok(plans)
+        if self.transfer.verifies_duplicates && !self.context.dry_run {
+            self.forget_damaged(by_content, &mut plans).await?;
+        }
+        Ok(readable.into_iter().zip(plans).collect())
     }
 
     /// Has the library read the files that it has, and plans those anew that are not intact.
@@ -318,11 +346,14 @@ impl Keeper<'_> {
     }
 
     /// A file without an answer counts as new.
-    async fn ask(&self, request: v1::PlanFilesRequest) -> Result<Vec<FilePlan>, Failure> {
-        let files = request.files.len();
+    async fn ask(&self, files: Vec<v1::LocalFile>, pack: &Pack) -> Result<Vec<FilePlan>, Failure> {
+        let count = files.len();
+        let videos = pack.videos.iter().map(VideoId::to_string).collect();
+        let request = v1::PlanFilesRequest { videos, files };
+
         let mut plans =
             Vec::from_iter(self.context.query(request, rpc!(files.plan_files)).await?.plans());
-        plans.resize(files, FilePlan::New);
+        plans.resize(count, FilePlan::New);
         Ok(plans)
     }
 
@@ -351,8 +382,37 @@ fn with_unique_paths(files: Vec<PackedFile>) -> Vec<Vec<PackedFile>> {
     layers
 }
 
-fn unreadable(path: &Path, error: &io::Error) -> Failure {
-    Failure::new(ErrorCode::LocalFile, format!("cannot read {}", path.display())).because(error)
+/// Removes the file that has failed a pack, and the unreadable files after it. Those are read here first, because
+/// otherwise a worn card would have the whole pack sent again for each of them.
+async fn remove_unreadable(
+    files: &mut Vec<(PackedFile, FilePlan)>,
+    failed: FailedFile,
+    report: &mut KeepReport,
+) {
+    let later = files.split_off(failed.index + 1);
+    files.truncate(failed.index);
+    report.failures.push(failed.failure);
+
+    for (file, plan) in later {
+        match file.check_readable().await {
+            Ok(()) => files.push((file, plan)),
+            Err(failure) => report.failures.push(failure),
+        }
+    }
+}
+
+/// Returns the length and the SHA-256 of a file.
+async fn hash_file(path: &Path) -> Result<(u64, Hash), Failure> {
+    length_and_hash(path, ReadFrom::Cache).await.map_err(|error| unreadable(path, &error))
+}
+
+/// An empty folder is sent without a hash.
+fn to_wire(file: &PackedFile, sha256: Hash) -> v1::LocalFile {
+    let is_folder = file.entry.kind == EntryKind::EmptyFolder;
+    v1::LocalFile {
+        path: file.entry.path.as_str().to_owned(),
+        sha256: if is_folder { Vec::new() } else { sha256.0.to_vec() },
+    }
 }
 
 fn not_kept(files: &[PackedFile], failure: Failure) -> Failure {

@@ -19,7 +19,6 @@ use vsctl_base::context::Context;
 use super::{
     hash_cache::{FileStamp, HashCache, StampedHash},
     options::{OnDuplicate, VideoOptions},
-    plan,
     resume::new_upload,
     transfer::TransferOptions,
 };
@@ -87,7 +86,7 @@ async fn ask(
 ) -> Result<HashMap<PathBuf, KnownFile>, Failure> {
     let asked_at = Instant::now();
     let request = v1::FindKnownRequest {
-        options: Some(request_of(&transfer.options, context)),
+        options: Some(request_of(&transfer.options)),
         sha256: files.iter().map(|(_, hash)| hash.sha256.0.to_vec()).collect(),
     };
     let items = context.query(request, rpc!(upload.find_known)).await?.items;
@@ -111,13 +110,12 @@ pub async fn mark_as_last(
         size: session.size,
         title: session.title.clone(),
         only_if_known: true,
-        ..request_of(&transfer.options, context)
+        ..request_of(&transfer.options)
     };
     context.mutate(request, rpc!(upload.begin)).await.map(drop)
 }
 
 /// Returns what the uploads of all files of a command ask for.
-fn request_of(options: &VideoOptions, context: &Context) -> v1::BeginRequest {
-    let on_duplicate = plan::on_duplicate(options, context.ui.can_prompt());
-    VideoOptions { on_duplicate, ..options.clone() }.begin_request("", 0)
+fn request_of(options: &VideoOptions) -> v1::BeginRequest {
+    options.begin_request("", 0)
 }

@@ -24,8 +24,6 @@ pub enum OnDuplicate {
     Error,
     /// For `--watch`: return the existing video without changing or restoring it
     Leave,
-    /// For a terminal: as `Skip`, and a video of another account counts too if the user sees it
-    Show,
 }
 
 impl From<OnDuplicate> for v1::OnDuplicate {
@@ -35,7 +33,6 @@ impl From<OnDuplicate> for v1::OnDuplicate {
             OnDuplicate::New => Self::New,
             OnDuplicate::Error => Self::Error,
             OnDuplicate::Leave => Self::Leave,
-            OnDuplicate::Show => Self::Show,
         }
     }
 }

@@ -4,11 +4,14 @@ use std::{
     fs::{File, Metadata},
     io::{self, Cursor, Read},
     path::{Path, PathBuf},
+    sync::{Arc, OnceLock},
     time::UNIX_EPOCH,
-    vec,
 };
 
-use vs_core::{error::Failure, unit::millis};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    unit::millis,
+};
 use vs_library::kept::{
     Pack,
     archive::{END, Entry, EntryKind},
@@ -26,6 +29,23 @@ use super::{
     source::StreamSource,
     transfer::{TransferOptions, session_failure},
 };
+use crate::scan::unreadable::unreadable;
+
+/// Why a pack was not stored.
+#[derive(Debug)]
+pub(super) enum PackError {
+    /// The pack may be sent again without this file.
+    File(FailedFile),
+    Upload(Failure),
+}
+
+/// A file of a pack that cannot be read, or that has changed since the pack was planned.
+#[derive(Clone, Debug)]
+pub(super) struct FailedFile {
+    /// Its position among the files of the pack.
+    pub(super) index: usize,
+    pub(super) failure: Failure,
+}
 
 /// A file or an empty folder, as it was when its pack was planned.
 #[derive(Clone, Debug)]
@@ -41,21 +61,35 @@ impl PackedFile {
         Ok(Self { local: local.to_owned(), entry: entry_of(path, &metadata) })
     }
 
-    fn reader(self) -> io::Result<Box<dyn Read + Send>> {
+    /// Reads the whole file, to learn whether it would fail a pack.
+    pub(super) async fn check_readable(&self) -> Result<(), Failure> {
+        let file = self.clone();
+        let read =
+            tokio::task::spawn_blocking(move || io::copy(&mut file.reader()?, &mut io::sink()));
+        match read.await.map_err(io::Error::from).flatten() {
+            Ok(_) => Ok(()),
+            Err(error) => Err(self.failure(&error)),
+        }
+    }
+
+    fn reader(&self) -> io::Result<Box<dyn Read + Send>> {
         let headers = Cursor::new(self.entry.headers());
         if self.entry.kind == EntryKind::EmptyFolder {
             return Ok(Box::new(headers));
         }
 
-        let padding = self.entry.padding();
-        let file = File::open(&self.local).map_err(|error| self.error(error))?;
-        let content =
-            UnchangedFile { content: file.take(self.entry.content_bytes()), planned: self };
-        Ok(Box::new(headers.chain(content).chain(padding)))
+        let file = File::open(&self.local)?.take(self.entry.content_bytes());
+        let content = UnchangedFile { content: file, planned: self.entry.clone() };
+        Ok(Box::new(headers.chain(content).chain(self.entry.padding())))
     }
 
-    fn error(&self, why: impl std::fmt::Display) -> io::Error {
-        io::Error::other(format!("{}: {why}", self.local.display()))
+    /// Describes an error of its [reader](Self::reader).
+    fn failure(&self, error: &io::Error) -> Failure {
+        if error.raw_os_error().is_some() {
+            return unreadable(&self.local, error);
+        }
+        Failure::new(ErrorCode::LocalFile, format!("cannot keep {}", self.local.display()))
+            .because(error)
     }
 }
 
@@ -78,19 +112,19 @@ pub(super) fn modified_ms(metadata: &Metadata) -> u64 {
 /// Reads a file, and fails at its end if it is no longer as it was planned.
 struct UnchangedFile {
     content: io::Take<File>,
-    planned: PackedFile,
+    planned: Entry,
 }
 
 impl Read for UnchangedFile {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let read = self.content.read(buffer).map_err(|error| self.planned.error(error))?;
+        let read = self.content.read(buffer)?;
         if read > 0 {
             return Ok(read);
         }
 
-        let now = entry_of(self.planned.entry.path.clone(), &self.content.get_ref().metadata()?);
-        if self.content.limit() > 0 || now != self.planned.entry {
-            return Err(self.planned.error("it changed while it was being read"));
+        let now = entry_of(self.planned.path.clone(), &self.content.get_ref().metadata()?);
+        if self.content.limit() > 0 || now != self.planned {
+            return Err(io::Error::other("it changed while it was being read"));
         }
         Ok(0)
     }
@@ -98,19 +132,46 @@ impl Read for UnchangedFile {
 
 /// Reads the entries of a pack, with one file open at a time.
 struct PackReader {
-    current: Box<dyn Read + Send>,
-    rest: vec::IntoIter<PackedFile>,
+    files: Vec<PackedFile>,
+    /// The position of the file that is being read.
+    index: usize,
+    /// The reader of that file, once it is open.
+    current: Option<Box<dyn Read + Send>>,
+    /// Tells the uploading task which file has failed, since the reader runs on a thread of its own.
+    failed: Arc<OnceLock<FailedFile>>,
+}
+
+impl PackReader {
+    fn new(files: &[PackedFile]) -> Self {
+        Self { files: files.to_vec(), index: 0, current: None, failed: Arc::default() }
+    }
+
+    fn read_current(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let reader = match &mut self.current {
+            Some(reader) => reader,
+            None => self.current.insert(self.files[self.index].reader()?),
+        };
+        reader.read(buffer)
+    }
 }
 
 impl Read for PackReader {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        loop {
-            if let read @ 1.. = self.current.read(buffer)? {
-                return Ok(read);
+        while self.index < self.files.len() {
+            match self.read_current(buffer) {
+                Ok(0) => {
+                    self.index += 1;
+                    self.current = None;
+                }
+                Err(error) if error.kind() != io::ErrorKind::Interrupted => {
+                    let failure = self.files[self.index].failure(&error);
+                    self.failed.get_or_init(|| FailedFile { index: self.index, failure });
+                    return Err(error);
+                }
+                read => return read,
             }
-            let Some(next) = self.rest.next() else { return Ok(0) };
-            self.current = next.reader()?;
         }
+        Ok(0)
     }
 }
 
@@ -122,7 +183,8 @@ pub(super) async fn upload_pack(
     transfer: &TransferOptions,
     reporter: &ProgressReporter,
     context: &Context,
-) -> Result<(), Failure> {
+) -> Result<(), PackError> {
+    let client = context.node_client().await.map_err(PackError::Upload)?;
     let mut begin = v1::BeginRequest::of_pack(
         pack,
         subject,
@@ -131,7 +193,8 @@ pub(super) async fn upload_pack(
     begin.redundancy = transfer.options.redundancy.to_string();
     let file_name = begin.file_name.clone();
 
-    let entries = PackReader { current: Box::new(io::empty()), rest: Vec::from(files).into_iter() };
+    let entries = PackReader::new(files);
+    let failed_file = Arc::clone(&entries.failed);
     let source =
         StreamSource::new(entries.chain(&END[..]), "a file", transfer.limiter.block_bytes());
     let upload = Upload {
@@ -152,7 +215,57 @@ pub(super) async fn upload_pack(
         is_alone: false,
     };
 
-    let session =
-        Box::pin(send(upload, setup, context.node_client().await?, context)).await.result?;
-    session_failure(&session).map_or(Ok(()), Err)
+    let sent = Box::pin(send(upload, setup, client, context)).await;
+    let failure = match sent.result {
+        Ok(session) => session_failure(&session),
+        Err(failure) => Some(failure),
+    };
+
+    match (failure, failed_file.get()) {
+        (None, _) => Ok(()),
+        (Some(failure), Some(file)) if failure.code == ErrorCode::LocalFile => {
+            Err(PackError::File(file.clone()))
+        }
+        (Some(failure), _) => Err(PackError::Upload(failure)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+    use crate::scan::unreadable::ReadFault;
+
+    fn packed(path: &Path) -> PackedFile {
+        PackedFile::open(path, KeptPath::new("file")).unwrap()
+    }
+
+    fn failed_file(files: &[PackedFile]) -> FailedFile {
+        let mut reader = PackReader::new(files);
+        io::copy(&mut reader, &mut io::sink()).unwrap_err();
+        reader.failed.get().unwrap().clone()
+    }
+
+    #[test]
+    fn a_read_error_is_traced_to_its_file() {
+        let good = tempfile::NamedTempFile::new().unwrap();
+
+        // This file opens, and its first page gives an I/O error.
+        let mut bad = packed(Path::new("/proc/self/mem"));
+        bad.entry.kind = EntryKind::File { bytes: 1 };
+
+        let failed = failed_file(&[packed(good.path()), bad, packed(good.path())]);
+        assert_eq!(failed.index, 1);
+        assert_eq!(ReadFault::of(&failed.failure), Some(ReadFault::Medium));
+    }
+
+    #[test]
+    fn a_file_that_has_changed_is_not_blamed_on_the_medium() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let planned = packed(file.path());
+        fs::write(file.path(), "longer").unwrap();
+
+        assert_eq!(ReadFault::of(&failed_file(&[planned]).failure), None);
+    }
 }

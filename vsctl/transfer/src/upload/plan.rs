@@ -26,21 +26,10 @@ pub(crate) fn keep_hidden(options: &mut VideoOptions, hiding: Hiding) -> String 
 
     // A repeated upload must not close a video that its owner has opened since.
     options.private = true;
-    if matches!(options.on_duplicate, OnDuplicate::Skip | OnDuplicate::Show) {
+    if options.on_duplicate == OnDuplicate::Skip {
         options.on_duplicate = OnDuplicate::Leave;
     }
     format!("{reason}, so it is private unless it was already in the library")
-}
-
-/// Returns what to do with a duplicate. Only a person at a terminal is answered with the video of
-/// another account, since a script would take that video for its own.
-pub(crate) fn on_duplicate(options: &VideoOptions, is_in_terminal: bool) -> OnDuplicate {
-    let is_saved = options.purpose.saved_file().is_some();
-    if is_in_terminal && options.on_duplicate == OnDuplicate::Skip && !is_saved {
-        OnDuplicate::Show
-    } else {
-        options.on_duplicate
-    }
 }
 
 /// What the last state of a session means for its file.
@@ -53,7 +42,7 @@ pub(crate) struct Conclusion {
     pub(crate) is_new_video: bool,
     /// Whether details and sidecars may be added to the video.
     pub(crate) may_change_video: bool,
-    /// What the user should know of who owns or sees the video.
+    /// What the user should know of who sees the video.
     pub(crate) notice: Option<String>,
 }
 
@@ -68,12 +57,8 @@ impl Conclusion {
         let is_left = is_known && options.on_duplicate == OnDuplicate::Leave;
         let may_change_video = !is_left && !session.is_of_another && !session.is_trashed;
 
-        let is_expected = options.purpose.present_video() == Some(session.video.as_str());
-        let notice = if session.is_of_another && !session.is_trashed && !is_expected {
-            let notice = "that video belongs to another account, so nothing was added; for your own \
-                          copy, use `--on-duplicate new`";
-            Some(notice.to_owned())
-        } else if may_change_video && session.deduplicated && options.private && !is_new_video {
+        let notice = if may_change_video && session.deduplicated && options.private && !is_new_video
+        {
             let id = short_id(&session.video);
             Some(format!(
                 "video {id} is now private; to change that: `vsctl video viewers {id} --everyone`"
@@ -160,13 +145,6 @@ mod tests {
     }
 
     #[test]
-    fn only_a_terminal_is_answered_with_the_video_of_another_account() {
-        assert_eq!(on_duplicate(&VideoOptions::default(), true), OnDuplicate::Show);
-        assert_eq!(on_duplicate(&VideoOptions::default(), false), OnDuplicate::Skip);
-        assert_eq!(on_duplicate(&read_back(ExportedIdentity::Replaced), true), OnDuplicate::Skip);
-    }
-
-    #[test]
     fn a_duplicate_gets_missing_details_unless_it_is_to_be_left() {
         let leave = VideoOptions { on_duplicate: OnDuplicate::Leave, ..VideoOptions::default() };
         assert!(Conclusion::of(&duplicate(), &VideoOptions::default()).may_change_video);
@@ -189,20 +167,12 @@ mod tests {
     }
 
     #[test]
-    fn the_video_of_another_account_is_not_changed() {
-        let conclusion = Conclusion::of(
-            &v1::Session { is_of_another: true, ..duplicate() },
-            &VideoOptions::default(),
-        );
-        assert!(!conclusion.may_change_video);
-        assert!(conclusion.notice.unwrap().contains("belongs to another account"));
-    }
-
-    #[test]
-    fn an_exported_video_may_be_of_another_account() {
+    fn an_exported_video_of_another_account_is_not_changed() {
         let options = read_back(ExportedIdentity::Present(VIDEO.to_owned()));
         let session = v1::Session { is_of_another: true, ..duplicate() };
-        assert_eq!(Conclusion::of(&session, &options).notice, None);
+        let conclusion = Conclusion::of(&session, &options);
+        assert!(!conclusion.may_change_video);
+        assert_eq!(conclusion.notice, None);
     }
 
     #[test]

@@ -20,6 +20,7 @@ use std::{
 
 use bytes::Bytes;
 use tokio::sync::{Notify, mpsc};
+use vs_client::cli::uncached::evict;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::{Hash, Hasher},
@@ -39,6 +40,7 @@ use crate::scan::{
         piece::Piece,
     },
     naming::title_from_path,
+    unreadable::unreadable,
 };
 
 /// Files below this are hashed before they are sent.
@@ -236,6 +238,14 @@ impl FileSource {
         Ok(())
     }
 
+    /// Drops the file from the page cache, so that the next read comes from its card or disk.
+    pub(crate) async fn evict(&self) -> Result<(), Failure> {
+        for part in &self.parts {
+            evict_file(&part.path).await?;
+        }
+        Ok(())
+    }
+
     /// Hashes the whole file if it is short.
     pub(crate) async fn hash_if_short(&self) -> Result<Option<Hash>, Failure> {
         if self.version.size >= HASH_FIRST_BYTES_MAX {
@@ -387,6 +397,13 @@ impl FileSource {
     }
 }
 
+/// Drops a file from the page cache, so that the next read comes from its card or disk.
+pub(super) async fn evict_file(path: &Path) -> Result<(), Failure> {
+    let owned = path.to_owned();
+    let evicted = tokio::task::spawn_blocking(move || evict(&File::open(owned)?)).await;
+    evicted.map_err(reader_panicked)?.map_err(|error| unreadable(path, &error))
+}
+
 fn metadata(path: &Path) -> Result<Metadata, Failure> {
     fs::metadata(path).map_err(|error| unreadable(path, &error))
 }
@@ -414,10 +431,6 @@ fn read_some(from: &mut impl Read, buffer: &mut [u8]) -> io::Result<usize> {
         }
     }
     Ok(filled)
-}
-
-fn unreadable(path: &Path, error: &io::Error) -> Failure {
-    Failure::new(ErrorCode::LocalFile, format!("cannot read {}", path.display())).because(error)
 }
 
 fn reader_panicked(error: tokio::task::JoinError) -> Failure {

@@ -27,7 +27,8 @@ pub const DUPLICATE: &str = "the library already has this content";
 pub struct TransferOptions {
     pub options: VideoOptions,
     pub wait: WaitUntil,
-    /// Whether the library has to read its copy of a duplicate.
+    /// Whether the library has to read its copy of a duplicate. Local files are then read from their card or disk, and not
+    /// from the page cache.
     pub verifies_duplicates: bool,
     pub limiter: BandwidthLimit,
     /// Whether to use resume records.
