@@ -6,7 +6,10 @@ import { request } from './requests.js';
 /**
  * A file with its path below what was chosen, such as `Holiday/Day 1/beach.mp4`.
  *
- * @typedef {{file: File, path: string}} Chosen
+ * @typedef {object} Chosen
+ * @property {File} file
+ * @property {string} path
+ * @property {boolean} [isUnreadable] Whether it is a file or folder that cannot be opened. Its `file` is then empty.
  */
 
 /** @typedef {Chosen & {subtitles: Chosen[], companions: Chosen[]}} ChosenVideo */
@@ -17,13 +20,48 @@ import { request } from './requests.js';
  * @typedef {{videos: Chosen[], hasPreviews: boolean, files: Chosen[]}} Group
  */
 
-/** @typedef {{videos: ChosenVideo[], groups: Group[], leftOut: Chosen[], exports: string[]}} Plan */
+/**
+ * @typedef {object} Plan
+ * @property {ChosenVideo[]} videos
+ * @property {Group[]} groups
+ * @property {Chosen[]} leftOut
+ * @property {Chosen[]} unreadable
+ * @property {string[]} exports The path of a JSON file for each folder that is refused as an export.
+ */
 
 export const FILES_MAX = 10_000;
 const DEPTH_MAX = 32;
 const JSON_BYTES_MAX = 1 << 20;
 /** The library would leave these folders out, and they may be huge or unreadable. */
-const SYSTEM_FOLDERS = need('#drop', HTMLElement).dataset.systemFolders?.split('/') ?? [];
+const { previewFolders = '', volumeFolders = '' } = need('#drop', HTMLElement).dataset;
+/** Several people may share a browser. */
+export const KEY_PREFIX = `upload:${need('#upload', HTMLElement).dataset.account ?? ''}/`;
+export const UNREADABLE =
+  'Cannot be read. It may have been moved or changed, or its card or disk may be failing';
+
+/**
+ * Returns what identifies a file when it is chosen again.
+ *
+ * @param {Chosen} chosen
+ */
+export const keyOf = ({ file, path }) => `${KEY_PREFIX}${file.size}/${file.lastModified}/${path}`;
+
+/** @param {string} key */
+export const pathOfKey = (key) => key.split('/').slice(3).join('/');
+
+/**
+ * Reads a whole file, and returns whether that has worked.
+ *
+ * @param {Blob} file
+ */
+export async function isReadable(file) {
+  try {
+    await file.stream().pipeTo(new WritableStream());
+    return true;
+  } catch {
+    return false;
+  }
+}
 
 /** @param {string} path */
 export const folderOf = (path) => path.slice(0, Math.max(0, path.lastIndexOf('/')));
@@ -56,6 +94,20 @@ export function fromDrop(dropped) {
 }
 
 /**
+ * Whether a path is that of a system's previews, or of its trash at the top of the dropped folder.
+ *
+ * @param {string} path
+ */
+function isSystemFolder(path) {
+  const names = path.toLowerCase().split('/');
+  const name = names[names.length - 1];
+  const isAtTop = names.length === 2;
+  return (
+    previewFolders.split('/').includes(name) || (isAtTop && volumeFolders.split('/').includes(name))
+  );
+}
+
+/**
  * @param {FileSystemEntry} entry
  * @param {Chosen[]} found
  * @param {boolean} withHidden
@@ -63,19 +115,35 @@ export function fromDrop(dropped) {
 async function collect(entry, found, withHidden) {
   const path = entry.fullPath.slice(1);
   const isHidden = /^\.(?!\.\.)/.test(entry.name);
-  const isSkipped = (isHidden && !withHidden) || SYSTEM_FOLDERS.includes(entry.name.toLowerCase());
+  const isSkipped = (isHidden && !withHidden) || isSystemFolder(path);
   if (found.length > FILES_MAX || (isSkipped && path.includes('/'))) return;
   if (path.split('/').length > DEPTH_MAX)
     throw new Error(`It is more than ${DEPTH_MAX} folders deep.`);
 
-  if (entry.isFile) {
-    const leaf = /** @type {FileSystemFileEntry} */ (entry);
-    found.push({ path, file: await new Promise((resolve, reject) => leaf.file(resolve, reject)) });
-    return;
+  try {
+    if (entry.isFile) {
+      const leaf = /** @type {FileSystemFileEntry} */ (entry);
+      found.push({
+        path,
+        file: await new Promise((resolve, reject) => leaf.file(resolve, reject)),
+      });
+    } else {
+      await collectFolder(/** @type {FileSystemDirectoryEntry} */ (entry), found, withHidden);
+    }
+  } catch (error) {
+    if (!(error instanceof DOMException)) throw error;
+    found.push({ path, file: new File([], entry.name, { lastModified: 0 }), isUnreadable: true });
   }
+}
 
+/**
+ * @param {FileSystemDirectoryEntry} folder
+ * @param {Chosen[]} found
+ * @param {boolean} withHidden
+ */
+async function collectFolder(folder, found, withHidden) {
   // A reader gives the entries in batches, and then an empty one.
-  const reader = /** @type {FileSystemDirectoryEntry} */ (entry).createReader();
+  const reader = folder.createReader();
   for (;;) {
     /** @type {FileSystemEntry[]} */
     const batch = await new Promise((resolve, reject) => reader.readEntries(resolve, reject));
@@ -106,6 +174,17 @@ async function jsonKeysOf(file) {
  * @returns {Promise<Plan>}
  */
 export async function sortOut(chosen, allFiles) {
+  const readable = chosen.filter(({ isUnreadable }) => !isUnreadable);
+  const unreadable = chosen.filter(({ isUnreadable }) => isUnreadable);
+  return { ...(await sortReadable(readable, allFiles)), unreadable };
+}
+
+/**
+ * @param {Chosen[]} chosen
+ * @param {boolean} allFiles
+ * @returns {Promise<Plan>}
+ */
+async function sortReadable(chosen, allFiles) {
   const files = chosen.map(({ file, path }) => ({ path, bytes: file.size, media_type: file.type }));
   const byNames = await fetchPlan(chosen, files, allFiles);
   if (byNames.exports.length === 0) return byNames;
@@ -150,5 +229,5 @@ async function fetchPlan(chosen, files, allFiles) {
     files: group.files.map((at) => chosen[at]),
   }));
   const leftOut = plan.left_out.map((at) => chosen[at]);
-  return { videos, groups, leftOut, exports: plan.export_files };
+  return { videos, groups, leftOut, unreadable: [], exports: plan.export_files };
 }

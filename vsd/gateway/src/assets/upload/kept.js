@@ -1,6 +1,8 @@
 // Keeps the paths of a batch's videos and the files around them, once the videos are stored.
 
 import { counted, need, RETRY_MS, sleep } from '../dom.js';
+import { markFailed, markStored } from './batches.js';
+import { isReadable, keyOf, UNREADABLE } from './files.js';
 import { sendPiece } from './pieces.js';
 import { asSentence, LOGGED_OUT, Refusal, request } from './requests.js';
 import { ENDED_STATES } from './transfer.js';
@@ -13,14 +15,14 @@ const POLL_MS = 50;
 
 /** All batches since the page was loaded. */
 const files = { waiting: 0, kept: 0, lost: 0 };
-let lastFailure = '';
+let namingFailure = '';
 
 function showStatus() {
   need('#kept', HTMLElement).textContent = [
     files.kept > 0 && `${counted(files.kept, 'other file')} kept.`,
     files.waiting > 0 && `${counted(files.waiting, 'other file')} to go. Keep your files.`,
     files.lost > 0 && `${counted(files.lost, 'other file')} not kept.`,
-    lastFailure && `${lastFailure}.`,
+    namingFailure,
   ]
     .filter(Boolean)
     .join(' ');
@@ -35,36 +37,60 @@ export function announce(groups) {
 /**
  * @param {Chosen[]} videos
  * @param {Group[]} groups Those that were announced.
- * @param {(video: Chosen) => Transfer['video']} storedAs
- * @param {(video?: Chosen) => string} folderFor The folder of the library that a video's path is below.
+ * @param {(video: Chosen) => Transfer | undefined} transferOf
+ * @param {(file: Chosen) => string} folderFor The folder of the library that a file's path is below.
  */
-export async function keepFiles(videos, groups, storedAs, folderFor) {
+export async function keepFiles(videos, groups, transferOf, folderFor) {
+  /** @param {Chosen} video */
+  const storedAs = (video) => transferOf(video)?.video;
+
   if (groups.length > 0 || videos.some(({ path }) => path.includes('/'))) {
-    await nameVideos(videos, storedAs, folderFor).catch(noteFailure);
+    await nameVideos(videos, storedAs, folderFor).catch((error) => {
+      namingFailure = `The paths of the videos were not saved. ${sentenceOf(error)}.`;
+      showStatus();
+    });
   }
 
   for (const group of groups) {
     const stored = group.videos.flatMap((video) => storedAs(video) ?? []);
     const description = {
-      folder: folderFor(group.videos[0]),
+      folder: folderFor(group.videos[0] ?? group.files[0]),
       videos: stored.filter(({ isOwn }) => isOwn).map(({ id }) => id),
       subject: group.videos.length === 1 ? group.videos[0].file.name.replace(/\.[^.]*$/, '') : null,
       has_previews: group.hasPreviews,
     };
 
-    const isOrphaned = group.videos.length > 0 && stored.length === 0;
-    const rest = isOrphaned ? group.files : await sendPacks(description, group.files);
-    files.waiting -= rest.length;
-    files.lost += rest.length;
-    showStatus();
+    // A proxy may be all that is left of an unreadable clip, so its companions are kept too.
+    const hasUnreadableVideo = group.videos.some((video) => transferOf(video)?.isUnreadable);
+    const isOrphaned = group.videos.length > 0 && stored.length === 0 && !hasUnreadableVideo;
+    if (isOrphaned) noteLost(group.files, 'The video that they belong to is not stored');
+    else await sendPacks(description, group.files);
   }
 }
 
-/** @param {unknown} error */
-function noteFailure(error) {
-  const isUnreadable = error instanceof DOMException || !(error instanceof Error);
-  lastFailure = isUnreadable ? 'A file cannot be read' : asSentence(error.message);
+/** @param {Chosen[]} kept */
+function noteKept(kept) {
+  for (const file of kept) markStored(keyOf(file));
+  files.waiting -= kept.length;
+  files.kept += kept.length;
   showStatus();
+}
+
+/**
+ * @param {Chosen[]} lost
+ * @param {string} failure
+ */
+function noteLost(lost, failure) {
+  for (const file of lost) markFailed(keyOf(file), failure);
+  files.waiting -= lost.length;
+  files.lost += lost.length;
+  showStatus();
+}
+
+/** @param {unknown} error */
+function sentenceOf(error) {
+  const isUnreadable = error instanceof DOMException || !(error instanceof Error);
+  return isUnreadable ? UNREADABLE : asSentence(error.message);
 }
 
 /**
@@ -89,25 +115,35 @@ async function nameVideos(videos, storedAs, folderFor) {
 }
 
 /**
+ * Sends files in as many packs as they need. A file that cannot be read fails alone.
+ *
  * @param {object} description What the library has to know of the files.
  * @param {Chosen[]} chosen
- * @returns {Promise<Chosen[]>} The files that were not kept.
  */
 async function sendPacks(description, chosen) {
   let rest = chosen;
 
-  try {
-    while (rest.length > 0) {
+  while (rest.length > 0) {
+    try {
       const taken = await sendPack(description, rest);
+      noteKept(rest.slice(0, taken));
       rest = rest.slice(taken);
-      files.waiting -= taken;
-      files.kept += taken;
-      showStatus();
+    } catch (error) {
+      const unreadable = error instanceof DOMException ? await findUnreadable(rest) : [];
+      const lost = new Set(unreadable.length > 0 ? unreadable : rest);
+      noteLost([...lost], sentenceOf(error));
+      rest = rest.filter((file) => !lost.has(file));
     }
-  } catch (error) {
-    noteFailure(error);
   }
-  return rest;
+}
+
+/** @param {Chosen[]} chosen */
+async function findUnreadable(chosen) {
+  const unreadable = [];
+  for (const one of chosen) {
+    if (!(await isReadable(one.file))) unreadable.push(one);
+  }
+  return unreadable;
 }
 
 /**
@@ -139,6 +175,10 @@ async function sendPack(description, chosen) {
     if (now.state === 'receiving') await sendRest(url, pack, taken, now.durable_bytes);
     else await sleep(POLL_MS);
     return undefined;
+  }).catch(async (error) => {
+    // An upload that cannot be cancelled now expires by itself.
+    await request(url, { method: 'DELETE' }).catch(() => {});
+    throw error;
   });
 
   if (session.state !== 'ready') throw new Error(session.error ?? 'The upload was cancelled');

@@ -1,24 +1,45 @@
 // The script of the upload page: it collects files and folders, and sends them in their order.
 
 import { counted, need, RETRY_MS, sleep } from '../dom.js';
-import { forgetFiles, rememberBatch, unfinishedFiles } from './batches.js';
-import { FILES_MAX, folderOf, fromDrop, fromField, sortOut } from './files.js';
+import { rememberBatch, unfinishedBatches } from './batches.js';
+import {
+  FILES_MAX,
+  folderOf,
+  fromDrop,
+  fromField,
+  KEY_PREFIX,
+  keyOf,
+  sortOut,
+  UNREADABLE,
+} from './files.js';
 import { announce, keepFiles } from './kept.js';
 import { LOGGED_OUT, loginLink, Refusal, request, TOO_LARGE } from './requests.js';
 import { takeSharedFiles } from './share-sheet.js';
-import { KEY_PREFIX, keyOf, Transfer } from './transfer.js';
+import { Transfer } from './transfer.js';
 import { Turn } from './turns.js';
+import { listPaths, showUnstoredFiles } from './unstored.js';
 import { keepAwake } from './wake-lock.js';
 
+/** @import { Batch, FileState } from './batches.js' */
 /** @import { Chosen, ChosenVideo, Group, Plan } from './files.js' */
 
 const NAMED_MAX = 3;
 /** The fields that a resumed batch keeps. */
-const KEPT_FIELDS = ['folder', 'private', 'title', 'description', 'tags', 'renditions'];
+const KEPT_FIELDS = [
+  'folder',
+  'private',
+  'title',
+  'description',
+  'tags',
+  'renditions',
+  'all_files',
+  'on_duplicate',
+];
 
 const form = need('#upload', HTMLFormElement);
 const dropZone = need('#drop', HTMLElement);
 const summary = need('#chosen', HTMLElement);
+const leftOutList = need('#left-out', HTMLDetailsElement);
 const submit = need('button.primary', HTMLButtonElement, form);
 const allFilesLabel = need('#all-files', HTMLElement);
 const allFiles = need('input', HTMLInputElement, allFilesLabel);
@@ -27,7 +48,7 @@ const FOLDER_KEY = `last-folder ${form.dataset.account ?? ''}`;
 /** @type {Map<string, Transfer>} */
 const transfers = new Map();
 /** @type {Plan} */
-const NOTHING = { videos: [], groups: [], leftOut: [], exports: [] };
+const NOTHING = { videos: [], groups: [], leftOut: [], unreadable: [], exports: [] };
 /** What the button will upload. */
 let batch = NOTHING;
 /** @type {(withHidden: boolean) => Promise<Chosen[]>} Lists what was chosen last. */
@@ -55,15 +76,24 @@ async function chooseBy(list) {
   offer(NOTHING);
 
   try {
-    const chosen = await list(allFiles.checked);
-    if (listChoice === list) await plan([...chosen]);
+    const withHidden = allFiles.checked;
+    let chosen = await list(withHidden);
+    if (listChoice !== list) return;
+
+    // The settings of a resumed batch decide which files are listed.
+    const isResumed = showEarlierFields(chosen);
+    if (allFiles.checked !== withHidden) chosen = await list(allFiles.checked);
+    if (listChoice === list) await plan([...chosen], isResumed);
   } catch (error) {
     summary.textContent = `Cannot read the selection. ${error instanceof Error ? error.message : ''}`;
   }
 }
 
-/** @param {Chosen[]} chosen */
-async function plan(chosen) {
+/**
+ * @param {Chosen[]} chosen
+ * @param {boolean} isResumed
+ */
+async function plan(chosen, isResumed) {
   latestChoice = chosen;
   if (chosen.length > FILES_MAX) {
     summary.textContent = `Choose at most ${FILES_MAX} files at a time.`;
@@ -75,7 +105,7 @@ async function plan(chosen) {
   while (latestChoice === chosen) {
     try {
       const sorted = await sortOut(chosen, allFiles.checked);
-      if (latestChoice === chosen) offer(sorted);
+      if (latestChoice === chosen) offer(sorted, isResumed);
       return;
     } catch (error) {
       if (latestChoice !== chosen || !explainFailure(error)) return;
@@ -104,24 +134,28 @@ function explainFailure(error) {
 }
 
 /** @param {Plan} sorted */
-function offer(sorted) {
-  const { videos, groups, leftOut, exports } = sorted;
+function offer(sorted, isResumed = false) {
+  const { videos, groups, leftOut, unreadable, exports } = sorted;
   batch = sorted;
   submit.disabled = videos.length === 0 && groups.length === 0;
   need('[name=title]', HTMLInputElement).disabled = videos.length > 1;
 
-  const isResumed = showEarlierFields(videos);
+  const missed = [...leftOut, ...unreadable].map(({ path }) => path);
+  leftOutList.hidden = missed.length === 0;
+  listPaths(need('ul', HTMLElement, leftOutList), missed);
+
   const companions = videos.flatMap((video) => video.companions);
   const shown = new Set(companions);
   const kept = groups.flatMap((group) => group.files).filter((file) => !shown.has(file));
   const lines = [
     ...exports.map(refusalOfExport),
     videos.length > 0 && `${counted(videos.length, 'video')} to upload: ${namesOf(videos)}`,
-    isResumed && 'This resumes an earlier upload, with its folder, viewers and tags.',
+    isResumed && 'This resumes an earlier upload, with the same settings.',
     companions.length > 0 && `Subtitles and posters: ${namesOf(companions)}`,
     kept.length > 0 && `${counted(kept.length, 'other file')} to keep: ${namesOf(kept)}`,
     leftOut.length > 0 &&
       `${counted(leftOut.length, 'other file')} will not be uploaded: ${namesOf(leftOut)}`,
+    unreadable.length > 0 && `Cannot be read: ${namesOf(unreadable)}`,
   ];
   summary.textContent =
     lines.filter(Boolean).join('\n') || 'Drop videos or folders here, with their subtitles.';
@@ -142,7 +176,11 @@ function typedFields() {
  */
 function resumedFields(typed, earlier) {
   const fields = { ...typed };
-  for (const name of KEPT_FIELDS.filter((name) => typed[name] === untouched[name])) {
+  for (const name of KEPT_FIELDS) {
+    // The title is missing while its field is disabled.
+    const isDisabled = name === 'title' && !(name in typed);
+    if (typed[name] !== untouched[name] && !isDisabled) continue;
+
     if (name in earlier) fields[name] = earlier[name];
     // A box that is shown as ticked holds, so nothing is more open than the page says.
     else if (name !== 'private') delete fields[name];
@@ -153,25 +191,31 @@ function resumedFields(typed, earlier) {
 /**
  * Fills the form with what was entered for the first of these files that is of an unfinished batch.
  *
- * @param {ChosenVideo[]} videos
+ * @param {Chosen[]} chosen
  * @returns {boolean} Whether there is such a file.
  */
-function showEarlierFields(videos) {
-  const unfinished = unfinishedFiles();
-  const earlier = videos.map((video) => unfinished.get(keyOf(video))).find(Boolean);
-  if (!earlier) return false;
+function showEarlierFields(chosen) {
+  const unfinished = unfinishedBatches();
+  const batches = chosen.flatMap((file) => unfinished.get(keyOf(file)) ?? []);
+  if (batches.length === 0) return false;
+
+  // One plan serves all chosen files, so it keeps all files if any of their batches did.
+  const earlier = { ...batches[0].typed };
+  if (batches.some((batch) => batch.typed.all_files)) earlier.all_files = allFiles.value;
 
   const typed = typedFields();
   const fields = resumedFields(typed, earlier);
   for (const name of KEPT_FIELDS.filter((name) => fields[name] !== typed[name])) {
-    const field = form.elements.namedItem(name);
+    const field = form.querySelector(`[name=${name}]:not([type=hidden])`);
     if (field instanceof HTMLInputElement && field.type === 'checkbox')
-      field.checked = name in fields;
+      field.checked = fields[name] === field.value;
     else if (field && 'value' in field) field.value = fields[name] ?? '';
     untouched[name] = fields[name];
   }
-  if (fields.tags || fields.title || fields.description)
-    need('details', HTMLDetailsElement, form).open = true;
+
+  const hasTexts = fields.tags || fields.title || fields.description;
+  if (hasTexts || fields.renditions || fields.on_duplicate === 'new')
+    need('#more-options', HTMLDetailsElement).open = true;
   return true;
 }
 
@@ -206,8 +250,9 @@ function enqueue(video, typed) {
   const inLibrary = (below) => [typed.folder.trim(), below].filter(Boolean).join('/');
   const below = folderOf(video.path);
   const { name, lastModified } = video.file;
+  const { all_files: _ofPage, ...ofVideo } = typed;
   const fields = {
-    ...typed,
+    ...ofVideo,
     folder: inLibrary(below),
     filename: name,
     modified_ms: String(lastModified),
@@ -217,6 +262,7 @@ function enqueue(video, typed) {
   const isUnderWay = transfers.get(keyOf(video))?.hasEnded === false;
   const turn = new Turn(queue, video.file.size);
   const transfer = transferFor(keyOf(video));
+  transfer.row.toggleAttribute('data-chosen', true);
   if (below) transfer.row.dataset.folder = fields.folder;
   unsent += 1;
   keepAwake(true);
@@ -233,24 +279,63 @@ function enqueue(video, typed) {
 }
 
 /**
- * @param {ChosenVideo[]} videos
- * @param {Record<string, string>} typed
+ * Returns the state in which each file of a plan begins, by its key.
+ *
+ * @param {Plan} sorted
  */
-function enqueueAll(videos, typed) {
-  const keys = videos.map(keyOf);
-  rememberBatch({ keys, typed });
-  for (const video of videos) enqueue(video, typed);
+function initialStates({ videos, groups, leftOut, unreadable, exports }) {
+  /** @param {string} path */
+  const topFolderOf = (path) => folderOf(path).split('/')[0];
+  const exportFolders = exports.map(topFolderOf);
 
-  // A file that has failed will be chosen again.
-  queue = queue.then(() =>
-    forgetFiles(keys.filter((key) => transfers.get(key)?.row.dataset.outcome !== 'failed')),
-  );
+  /** @type {Map<string, FileState>} */
+  const states = new Map();
+  for (const file of [...videos, ...groups.flatMap((group) => group.files)]) {
+    states.set(keyOf(file), 'waiting');
+  }
+  for (const file of leftOut) {
+    const isInExport = exportFolders.includes(topFolderOf(file.path));
+    states.set(keyOf(file), isInExport ? 'in-export' : 'left-out');
+  }
+  for (const file of unreadable) states.set(keyOf(file), { failure: UNREADABLE });
+  return states;
+}
+
+/**
+ * Saves the chosen files as batches. They may be of several earlier batches, each with fields of its
+ * own.
+ *
+ * @param {Record<string, string>} typed
+ * @returns {(file: Chosen) => Record<string, string>} Gives the fields to send a file with.
+ */
+function beginBatches(typed) {
+  const unfinished = unfinishedBatches();
+  const byEarlier = Map.groupBy(initialStates(batch), ([key]) => unfinished.get(key));
+  /** @type {Map<string, Record<string, string>>} */
+  const fieldsByKey = new Map();
+
+  for (const [earlier, states] of byEarlier) {
+    const fields = earlier ? resumedFields(typed, earlier.typed) : typed;
+    /** @type {Batch['files']} */
+    const files = {};
+
+    for (const [key, state] of states) {
+      const isStored = earlier?.files[key] === 'stored';
+      files[key] = isStored ? 'stored' : state;
+
+      // A batch that adds duplicates must not add its stored videos once more.
+      const isAdded = isStored && earlier.typed.on_duplicate === 'new';
+      fieldsByKey.set(key, isAdded ? { ...fields, on_duplicate: 'skip' } : fields);
+    }
+    rememberBatch({ typed: fields, files });
+  }
+  return (file) => fieldsByKey.get(keyOf(file)) ?? typed;
 }
 
 /**
  * @param {ChosenVideo[]} videos
  * @param {Group[]} groups
- * @param {(video?: Chosen) => string} folderFor
+ * @param {(file: Chosen) => string} folderFor
  */
 function enqueueOtherFiles(videos, groups, folderFor) {
   announce(groups);
@@ -258,7 +343,7 @@ function enqueueOtherFiles(videos, groups, folderFor) {
   keepAwake(true);
 
   queue = queue.then(async () => {
-    await keepFiles(videos, groups, (video) => transfers.get(keyOf(video))?.video, folderFor);
+    await keepFiles(videos, groups, (video) => transfers.get(keyOf(video)), folderFor);
     unsent -= 1;
     keepAwake(unsent > 0);
   });
@@ -276,27 +361,9 @@ function uploadBatch(event) {
   const typed = typedFields();
   localStorage.setItem(FOLDER_KEY, typed.folder);
 
-  // The chosen files may be of several earlier batches, each with fields of its own.
-  const unfinished = unfinishedFiles();
-  /** @type {Map<Record<string, string> | undefined, ChosenVideo[]>} */
-  const byEarlier = new Map();
-  for (const video of batch.videos) {
-    const earlier = unfinished.get(keyOf(video));
-    if (!byEarlier.has(earlier)) byEarlier.set(earlier, []);
-    byEarlier.get(earlier)?.push(video);
-  }
-  for (const [earlier, videos] of byEarlier) {
-    enqueueAll(videos, earlier ? resumedFields(typed, earlier) : typed);
-  }
-
-  const before = untouched;
-  /** @param {Chosen} [video] */
-  const folderFor = (video) => {
-    const earlier = video && typed.folder === before.folder && unfinished.get(keyOf(video));
-    return (earlier ? earlier.folder : typed.folder).trim();
-  };
-  enqueueOtherFiles(batch.videos, batch.groups, folderFor);
-
+  const fieldsFor = beginBatches(typed);
+  for (const video of batch.videos) enqueue(video, fieldsFor(video));
+  enqueueOtherFiles(batch.videos, batch.groups, (file) => fieldsFor(file).folder.trim());
   tally();
 
   // The folder, the tags and "private" stay as they are for the next batch.
@@ -306,10 +373,14 @@ function uploadBatch(event) {
   choose([]);
 }
 
-/** A failure may be far down a long list, so the rows are counted above it. */
+/**
+ * A failure may be far down a long list, so the rows are counted above it. The rows from before a
+ * reload are only a part of their batch, so they count only if their files are chosen again.
+ */
 function tally() {
   /** @param {string} selector */
-  const count = (selector) => document.querySelectorAll(`#transfers > li${selector}`).length;
+  const count = (selector) =>
+    document.querySelectorAll(`#transfers > [data-chosen]${selector}`).length;
   const failed = count('[data-outcome=failed]:not([data-video])');
   const unplayable = count('[data-outcome=failed][data-video]');
   const trashed = count('[data-outcome=trashed]');
@@ -404,6 +475,7 @@ untouched = typedFields();
 if (location.hash === '#shared') chooseSharedFiles();
 listenToFields();
 listenToDrops();
+showUnstoredFiles();
 new MutationObserver(tally).observe(need('#transfers', HTMLElement), {
   subtree: true,
   attributeFilter: ['data-outcome'],

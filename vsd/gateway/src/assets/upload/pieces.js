@@ -37,6 +37,9 @@ export async function sendPiece(url, file, offset, signal) {
     pieces.bytes = Date.now() - began < PIECE_MS ? doubled : half;
     return Number(answer.headers.get('Upload-Offset'));
   } catch (error) {
+    // A request whose file cannot be read only breaks off. Reading the piece throws the real error.
+    if (error instanceof TypeError) await body.arrayBuffer();
+
     // Some proxies hang up on a large piece instead of answering, so any failure halves it.
     pieces.bytes = half;
     const isTooLarge = error instanceof Refusal && error.status === TOO_LARGE;

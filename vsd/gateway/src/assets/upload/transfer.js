@@ -4,6 +4,8 @@
 // after a reload it asks for the file again.
 
 import { need, RETRY_MS, sleep } from '../dom.js';
+import { markFailed, markStored } from './batches.js';
+import { isReadable, pathOfKey, UNREADABLE } from './files.js';
 import { sendPiece, sendTail } from './pieces.js';
 import { asSentence, LOGGED_OUT, loginLink, Refusal, request, TOO_LARGE } from './requests.js';
 
@@ -28,15 +30,11 @@ import { asSentence, LOGGED_OUT, loginLink, Refusal, request, TOO_LARGE } from '
  * @property {string[]} notices
  */
 
-/** Several people may share a browser. */
-export const KEY_PREFIX = `upload:${need('#upload', HTMLElement).dataset.account ?? ''}/`;
 export const ENDED_STATES = ['ready', 'failed', 'rejected', 'aborted'];
+const CONFLICT = 409;
 const POLL_MS = 500;
 const POLL_STORED_MS = 3000;
 const STORING = 'Storing the video. Keep your file…';
-
-/** @param {Chosen} video */
-export const keyOf = ({ file, path }) => `${KEY_PREFIX}${file.size}/${file.lastModified}/${path}`;
 
 /** @param {Chosen[]} files */
 function formWith(files) {
@@ -53,10 +51,12 @@ export class Transfer {
   #place = '';
   /** @type {{id: string, isOwn: boolean} | undefined} Its video, once that is stored and not in the trash. */
   video;
+  /** Whether it has ended because the file cannot be read. */
+  isUnreadable = false;
 
   /** @param {string} key */
   constructor(key) {
-    const [, size, , ...path] = key.split('/');
+    const [, size] = key.split('/');
     this.key = key;
     this.size = Number(size);
     /** @type {{url?: string, fields?: Record<string, string>}} */
@@ -66,7 +66,7 @@ export class Transfer {
 
     const copy = document.importNode(need('template', HTMLTemplateElement).content, true);
     this.row = need('li', HTMLElement, copy);
-    need('a', HTMLElement, this.row).textContent = path.join('/');
+    need('a', HTMLElement, this.row).textContent = pathOfKey(key);
     need('button', HTMLElement, this.row).addEventListener('click', () => this.#cancel());
     need('#transfers', HTMLElement).append(this.row);
     this.#show('Waiting', 0);
@@ -150,7 +150,8 @@ export class Transfer {
   /** @param {unknown} error */
   #explain(error) {
     if (error instanceof DOMException) {
-      this.#end('The file cannot be read. It may have been moved or changed');
+      this.isUnreadable = true;
+      this.#end(UNREADABLE);
     } else if (!(error instanceof Refusal)) {
       this.#show('The server is not responding. Retrying…');
     } else if (error.status === LOGGED_OUT) {
@@ -257,7 +258,7 @@ export class Transfer {
    */
   async #send(video, durable, turn) {
     // This fails clearly if a file has changed, whereas a request with it only breaks off.
-    for (const { file } of [video, ...video.companions]) await file.slice(0, 1).arrayBuffer();
+    await video.file.slice(-1).arrayBuffer();
 
     if (durable === 0) await sendTail(this.url, video.file, this.#stop.signal);
     let offset = durable;
@@ -272,6 +273,7 @@ export class Transfer {
     if (this.hasEnded) return;
     this.#show(STORING, this.size);
 
+    await this.#dropUnreadableCompanions(video);
     const body = formWith(video.companions);
     body.append('rest', video.file.slice(offset));
     try {
@@ -284,6 +286,20 @@ export class Transfer {
       if (!dropped) throw error;
       this.#remarks.push(`${dropped.file.name} was too large to include`);
     }
+  }
+
+  /**
+   * Keeps subtitles or a poster that cannot be read from failing their video.
+   *
+   * @param {ChosenVideo} video
+   */
+  async #dropUnreadableCompanions(video) {
+    const readable = [];
+    for (const companion of video.companions) {
+      if (await isReadable(companion.file)) readable.push(companion);
+      else this.#remarks.push(`${companion.file.name} cannot be read`);
+    }
+    video.companions = readable;
   }
 
   /**
@@ -308,10 +324,17 @@ export class Transfer {
   }
 
   /** @param {Session} session */
+  #noteVideo({ video_id: id, is_trashed: isTrashed, is_of_another: isOfAnother }) {
+    if (this.video || !id || isTrashed) return;
+    this.video = { id, isOwn: !isOfAnother };
+    markStored(this.key);
+  }
+
+  /** @param {Session} session */
   #showProcessing(session) {
     const { state, video_id: video, error, stored, warnings, notices } = session;
     if (video) need('a', HTMLAnchorElement, this.row).href = `/watch/${video}`;
-    if (video && !session.is_trashed) this.video = { id: video, isOwn: !session.is_of_another };
+    this.#noteVideo(session);
 
     if (video && session.is_trashed) {
       this.#offerRestore(video, session.title);
@@ -359,9 +382,18 @@ export class Transfer {
     if (!this.url) return;
 
     // An upload that cannot be cancelled now expires by itself.
-    await request(this.url, { method: 'DELETE' }).catch((error) => {
-      if (error.status === 409) this.#show('It is already in the library');
-    });
+    try {
+      await request(this.url, { method: 'DELETE' });
+    } catch (error) {
+      if (error instanceof Refusal && error.status === CONFLICT) await this.#showIfStored();
+    }
+  }
+
+  /** Corrects the row of an upload that was cancelled too late. */
+  async #showIfStored() {
+    const answer = await request(this.url, {}).catch(() => undefined);
+    if (answer) this.#noteVideo(await answer.json());
+    if (this.video) this.#show('It is already in the library');
   }
 
   /**
@@ -378,6 +410,8 @@ export class Transfer {
   #end(outcome, isReady = false) {
     this.#stop.abort();
     localStorage.removeItem(this.key);
+    if (isReady || this.video) markStored(this.key);
+    else markFailed(this.key, asSentence(outcome));
 
     need('button', HTMLElement, this.row).hidden = true;
     this.row.dataset.outcome = isReady ? 'ready' : 'failed';
