@@ -46,7 +46,8 @@ pub(super) fn is_litter_file(file: &Path) -> bool {
     read.is_ok() && is_finder_metadata(&name, &head)
 }
 
-/// Whether a folder is at the top of a volume or a share. On the NAS itself, a share looks like any folder, so `root` counts as one.
+/// Whether a folder is at the top of a volume or a share. On the NAS itself, a share looks like any other folder, so
+/// `root` counts as a share.
 fn is_at_top(folder: &Path, root: &Path) -> bool {
     folder.parent().is_some_and(|parent| parent == root || is_mount_point(parent))
 }
