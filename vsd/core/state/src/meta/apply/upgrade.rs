@@ -98,8 +98,12 @@ impl ApplyContext<'_, '_> {
 
         self.txn.put::<Upgrade>(&(), &record);
 
-        // Earlier releases have left the words of all that they purged.
-        if self.view().erasure()? == ErasureRecord::default() && !self.is_new_library()? {
+        // Releases before the erasure rule have left the words of all that they purged.
+        let is_later_raise = Rule::Erasure.holds_in(&before) && version > Rule::Erasure.since();
+        if !is_later_raise
+            && self.view().erasure()? == ErasureRecord::default()
+            && !self.is_new_library()?
+        {
             self.note_purge()?;
         }
         Ok(Response::Done)

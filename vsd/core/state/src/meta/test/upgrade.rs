@@ -140,6 +140,19 @@ fn a_migration_pauses_shrinking_only_if_it_would_start_it() {
 }
 
 #[test]
+fn only_a_library_from_before_erasure_is_erased_when_its_version_rises() {
+    for (version, is_erased) in [(25, true), (26, false)] {
+        let mut meta = TestMeta::at_version(version);
+        meta.upload(1, 1);
+
+        take_step(&mut meta, &[]);
+
+        let waiting = meta.view().erasure().expect("readable").waiting;
+        assert_eq!(waiting.is_some(), is_erased, "from version {version}");
+    }
+}
+
+#[test]
 fn only_commands_of_the_new_version_wait_for_it() {
     let refusal = |has, needed| {
         let refusal = TestMeta::at_version(has).view().refusal_of_version(needed);
