@@ -10,8 +10,11 @@ use serde::{Deserialize, Serialize};
 /// The hardware beneath a folder or a bucket. Its names are opaque, and hold only until that machine restarts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Site {
-    /// The names of its machine, such as a boot id or network addresses. Sites with a common name are on one machine.
+    /// The names of its machine: the boot id if it was seen from there, or else the addresses of its server.
     pub machine: BTreeSet<String>,
+    /// The network addresses of its machine, if it was seen from there. They match only a server's names, because many machines
+    /// have the same address on a bridge of their own.
+    pub addresses: BTreeSet<String>,
     /// What it is known to be on: a file system and its disks, a share, an S3 server or a provider's bucket.
     pub devices: BTreeSet<String>,
     pub kind: SiteKind,
@@ -58,7 +61,7 @@ impl Site {
     fn compare(&self, other: &Self) -> Independence {
         use SiteKind::{DeclaredRemote, Identified, Unidentified, Volatile};
 
-        if self.machine.is_disjoint(&other.machine) {
+        if !self.is_on_machine_of(other) {
             return Independence::Independent;
         }
         if !self.devices.is_disjoint(&other.devices) {
@@ -75,13 +78,20 @@ impl Site {
         }
     }
 
-    /// Applies the owner's declaration that the site is remote. No declaration makes memory durable.
+    fn is_on_machine_of(&self, other: &Self) -> bool {
+        !self.machine.is_disjoint(&other.machine)
+            || !self.machine.is_disjoint(&other.addresses)
+            || !self.addresses.is_disjoint(&other.machine)
+    }
+
+    /// Applies the owner's declaration that the site is remote, if there is one. No declaration makes memory durable.
     #[must_use]
-    pub fn declared_remote(self) -> Self {
-        if self.kind == SiteKind::Volatile {
-            return self;
+    pub fn with_declaration(self, is_remote: bool) -> Self {
+        if is_remote && self.kind != SiteKind::Volatile {
+            Self { kind: SiteKind::DeclaredRemote, ..self }
+        } else {
+            self
         }
-        Self { kind: SiteKind::DeclaredRemote, ..self }
     }
 }
 
@@ -95,7 +105,7 @@ mod tests {
 
     fn site(machine: &str, devices: &[&str], kind: SiteKind) -> Site {
         let devices = devices.iter().map(ToString::to_string).collect();
-        Site { machine: [machine.to_owned()].into(), devices, kind }
+        Site { machine: [machine.to_owned()].into(), devices, kind, ..Site::default() }
     }
 
     #[test]
@@ -121,6 +131,19 @@ mod tests {
     }
 
     #[test]
+    fn a_disk_is_on_the_machine_of_a_server_that_has_its_address() {
+        let disk_of = |machine| Site {
+            addresses: ["192.0.2.5".to_owned()].into(),
+            ..site(machine, &["sda"], Identified)
+        };
+        let share = site("192.0.2.5", &["share"], Unidentified);
+
+        assert_eq!(disk_of("a").independence_from([&share]), Unknown);
+        assert_eq!(share.independence_from([&disk_of("a")]), Unknown);
+        assert_eq!(disk_of("a").independence_from([&disk_of("b")]), Independent);
+    }
+
+    #[test]
     fn the_worst_comparison_decides() {
         let others = [site("b", &[], Unidentified), site("a", &["sda"], Identified)];
         assert_eq!(site("a", &["sda"], Identified).independence_from(&others), SharedDevice);
@@ -131,12 +154,12 @@ mod tests {
         let memory = site("a", &["tmpfs"], Volatile);
 
         assert_eq!(memory.independence_from([]), Independence::Volatile);
-        assert_eq!(memory.declared_remote().independence_from([]), Independence::Volatile);
+        assert_eq!(memory.with_declaration(true).independence_from([]), Independence::Volatile);
     }
 
     #[test]
     fn a_declaration_settles_only_what_is_not_known() {
-        let remote = site("a", &["gateway"], Unidentified).declared_remote();
+        let remote = site("a", &["gateway"], Unidentified).with_declaration(true);
 
         assert_eq!(remote.independence_from(&[site("a", &["sda"], Identified)]), Independent);
         assert_eq!(

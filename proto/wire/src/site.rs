@@ -5,7 +5,7 @@ use vs_core::site::{Independence, Site, SiteKind};
 use crate::v1::{self, BackupIndependence, site::Kind};
 
 impl From<Site> for v1::Site {
-    fn from(Site { machine, devices, kind }: Site) -> Self {
+    fn from(Site { machine, addresses, devices, kind }: Site) -> Self {
         let kind = match kind {
             SiteKind::Unidentified => Kind::Unidentified,
             SiteKind::Identified => Kind::Identified,
@@ -14,6 +14,7 @@ impl From<Site> for v1::Site {
         };
         Self {
             machine: Vec::from_iter(machine),
+            addresses: Vec::from_iter(addresses),
             devices: Vec::from_iter(devices),
             kind: kind.into(),
         }
@@ -24,6 +25,7 @@ impl From<&v1::Site> for Site {
     fn from(site: &v1::Site) -> Self {
         Self {
             machine: site.machine.iter().cloned().collect(),
+            addresses: site.addresses.iter().cloned().collect(),
             devices: site.devices.iter().cloned().collect(),
             kind: match site.kind() {
                 Kind::Unidentified => SiteKind::Unidentified,

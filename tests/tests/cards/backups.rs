@@ -70,6 +70,24 @@ fn a_backup_in_a_drawer_is_not_lost_but_a_deleted_one_is() {
 }
 
 #[test]
+fn a_volume_whose_disk_is_absent_is_away() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let Some(usb) = Mount::disk(&tools.home().join("usb")) else { return };
+    upload_card(tools);
+    let in_container = |line: &str| {
+        tools.shell(&format!(
+            "mkdir -p volume && unshare --mount sh -c 'mount --bind usb volume && vsctl {line}'"
+        ))
+    };
+    in_container("backup create volume/films").ok();
+
+    usb.unplug();
+    in_container("verify card").exits(9).says(&["is not mounted"]);
+    assert!(is_backed_up(tools));
+}
+
+#[test]
 fn the_backup_commands_report_a_missing_backup_too() {
     let node = Node::start(&[]);
     let tools = node.tools();
@@ -124,7 +142,7 @@ fn the_node_reads_an_encrypted_backup_for_an_uploader_and_repairs_it() {
         .says(&["2 files belong to ana"]);
 
     fs::remove_dir_all(usb.path().join("films/v-stack/files")).expect("they are removed");
-    vsctl(&ana, "verify card").exits(9).says(&["in the backup usb; its node is repairing it"]);
+    vsctl(&ana, "verify card").exits(9).says(&["in the backup usb; its node will repair it"]);
     poll_slowly("the repair", || (vsctl(&ana, "verify card").code == 0).then_some(()));
 }
 
@@ -192,6 +210,14 @@ fn a_backup_does_not_count_in_memory_or_for_its_own_files() {
     must(tools, "backup create usb/films --as-files");
     must(tools, "verify card");
     vsctl(tools, "verify usb/films/a.mp4").exits(9).says(&["the files lie inside a backup"]);
+
+    // The node reads a scheduled backup even for a user who may not enter its records.
+    must(tools, &format!("backup schedule {}/usb/films", tools.home().display()));
+    await_runs(tools);
+    tools.shell("chown nobody usb/films/v-stack").ok();
+    vsctl(&tools.bound_by_permissions(), "verify usb/films/a.mp4")
+        .exits(9)
+        .says(&["the files lie inside a backup"]);
 }
 
 #[test]

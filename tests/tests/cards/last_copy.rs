@@ -7,6 +7,7 @@
 use std::{
     collections::BTreeSet,
     fs,
+    ops::RangeInclusive,
     path::{Path, PathBuf},
 };
 
@@ -219,11 +220,20 @@ impl Household {
         files_below(&self.cards[self.rng.index(self.cards.len())])
     }
 
-    /// Verifies files, and checks the promise if they pass.
-    fn verify(&self, files: &[PathBuf]) {
+    /// Returns a disk that the owner puts into a drawer while verifying, now and then.
+    fn choose_unplugged(&mut self, files: &[PathBuf]) -> Option<usize> {
+        let disk = self.rng.index(4 * DISKS);
+        let mut in_use = self.chunk_dirs().into_iter().chain(files.iter().cloned());
+        let is_free =
+            disk < DISKS && in_use.all(|path| self.device_of(&path) != Device::Disk(disk));
+        is_free.then_some(disk)
+    }
+
+    /// Verifies files, and checks the promise if they pass. Returns whether they have.
+    fn verify(&self, files: &[PathBuf]) -> bool {
         let paths = Vec::from_iter(files.iter().map(|file| file.display().to_string()));
         if vsctl(self.tools(), &format!("verify {}", paths.join(" "))).code != 0 {
-            return;
+            return false;
         }
 
         let dirs = self.chunk_dirs();
@@ -250,6 +260,7 @@ impl Household {
                 );
             }
         }
+        true
     }
 
     /// Returns the hashes of the files that the backup on a device gives, once the verified files are erased.
@@ -289,35 +300,50 @@ impl Household {
     }
 }
 
-fn live(seed: u64) {
+/// Returns how often `verify` has passed, or `None` if disks cannot be mounted.
+fn live(seed: u64) -> Option<usize> {
     eprintln!("seed {seed}");
-    let Some(mut household) = Household::new(seed) else { return };
+    let mut household = Household::new(seed)?;
     household.take(Step::Upload);
 
+    let mut passes = 0;
     for _ in 0..STEPS {
         let step = household.choose_step();
         household.take(step);
         let files = household.choose_files();
-        household.verify(&files);
+        let unplugged = household.choose_unplugged(&files).map(|disk| &household.disks[disk]);
+
+        unplugged.inspect(|disk| disk.unplug());
+        passes += usize::from(household.verify(&files));
+        unplugged.inspect(|disk| disk.plug_in());
     }
 
     // Whatever has happened, a new card passes once it is in a backup on a disk of its own.
-    let Some(spare) = Mount::disk(&household.node.work_dir().join("spare")) else { return };
+    let spare = Mount::disk(&household.node.work_dir().join("spare"))?;
     household.take(Step::Upload);
     vsctl(household.tools(), &format!("backup create {}/films", spare.path().display()));
     let card = household.cards.last().expect("one was uploaded");
     vsctl(household.tools(), &format!("verify {}", card.display())).ok();
+    Some(passes)
+}
+
+fn live_all(seeds: RangeInclusive<u64>) {
+    let passes: Option<usize> = seeds.clone().map(live).sum();
+    assert!(
+        passes.is_none_or(|passes| passes >= seeds.count()),
+        "the promise was checked only {passes:?} times"
+    );
 }
 
 /// VER-1
 #[test]
 fn what_verify_passes_survives_any_one_device() {
-    (1..=3).for_each(live);
+    live_all(1..=3);
 }
 
 /// VER-1
 #[test]
 #[ignore = "takes minutes; run by `make long`"]
 fn what_verify_passes_survives_in_many_households() {
-    (4..=40).for_each(live);
+    live_all(4..=40);
 }

@@ -48,3 +48,17 @@ fn rot_in_a_backup_is_found_although_its_files_are_cached() {
             .says(&["found a damaged copy of 1 file in the backup"]);
     }
 }
+
+#[test]
+fn the_cache_beneath_a_pool_is_bypassed_too() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let Some(disk) = Mount::disk(&tools.home().join("disk")) else { return };
+    let Some(_pool) = Mount::mergerfs(&tools.home().join("pool"), disk.path()) else { return };
+    write_file(&disk.path().join("a.mp4"), "a");
+    must(tools, "upload pool/a.mp4");
+
+    disk.flip_bit_below_cache(&disk.path().join("a.mp4"));
+
+    vsctl(tools, "verify pool/a.mp4 --copies 1").exits(9).says(&["different"]);
+}

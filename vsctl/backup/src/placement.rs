@@ -26,7 +26,7 @@ pub(crate) async fn locate(
     // A node in a container does not know the addresses of its machine, but this client may.
     let machine = machine_name();
     if sites.iter().any(|site| site.machine.contains(&machine)) {
-        sites.push(site_of_servers(own_addresses()));
+        sites.push(site_of_servers(&own_addresses()));
     }
     sites.push(block_in_place(|| site_of_servers_at(&context.cluster().addr())));
     Ok((located.items, sites))

@@ -6,13 +6,8 @@ use std::{
     time::Instant,
 };
 
-use vs_client::{
-    cli::{
-        addresses::own_addresses,
-        site::{site_of_path, site_of_servers},
-    },
-    connect::traffic,
-};
+use vs_client::{cli::site::site_of_path, connect::traffic};
+use vs_core::site::Site;
 use vs_core::unit::millis;
 use vs_wire::v1;
 use vsd_access::local_users::{LOCAL_USERS_CHECK, LocalUsers};
@@ -88,8 +83,12 @@ pub(super) fn local_node_info(
         let (faults, warnings) = disk_findings.iter().partition(|finding| finding.is_fault());
         let sentences =
             |findings: Vec<&v1::DiskFinding>| findings.iter().map(|it| it.what.clone()).collect();
-        let mut sites = BTreeSet::from([data_dir_site.clone(), site_of_servers(own_addresses())]);
-        sites.extend(store.dirs().iter().map(|dir| dir.site().clone()));
+        // Every account may read this report, so it has no addresses.
+        let dirs = store.dirs();
+        let sites = dirs.iter().map(|dir| dir.site()).chain([&data_dir_site]);
+        let sites = BTreeSet::from_iter(
+            sites.map(|site| Site { addresses: BTreeSet::new(), ..site.clone() }),
+        );
 
         let report = v1::NodeReport {
             activity: Some(activity),

@@ -378,6 +378,7 @@ impl RunningNode {
             disk_manager: disk_manager.clone(),
             uploader: uploader.clone(),
             shutdown: closed,
+            // Only `vsd dev` starts nodes that take faults.
             is_throwaway: faults.is_some(),
             host,
             chunks,

@@ -20,11 +20,13 @@ const NETWORK_FILE_SYSTEMS: [&str; 8] =
 /// The longest value of an extended attribute on Linux.
 const ATTRIBUTE_BYTES_MAX: usize = 64 << 10;
 
-/// A line of `/proc/self/mounts`.
+/// A line of `/proc/self/mountinfo`.
 #[derive(Debug)]
 pub struct Mount {
     pub(super) source: String,
     point: PathBuf,
+    /// The folder of the file system that is mounted. It is `/` unless this is a bind mount or a subvolume.
+    pub(super) root: String,
     /// The type of its file system.
     pub kind: String,
     options: String,
@@ -39,24 +41,32 @@ impl Mount {
 
     /// The mounts whose folders a path is in, the innermost last.
     fn all_around(path: &Path) -> Vec<Self> {
-        let (Ok(path), Ok(lines)) = (path.canonicalize(), fs::read_to_string("/proc/self/mounts"))
+        let (Ok(path), Ok(lines)) =
+            (path.canonicalize(), fs::read_to_string("/proc/self/mountinfo"))
         else {
             return Vec::new();
         };
 
-        let parse = |line: &str| {
-            let mut fields = line.split(' ').map(|field| field.replace("\\040", " "));
-            Some(Self {
-                source: fields.next()?,
-                point: fields.next()?.into(),
-                kind: fields.next()?,
-                options: fields.next()?,
-            })
-        };
-        let mut mounts: Vec<_> = lines.lines().filter_map(parse).collect();
+        let mut mounts: Vec<_> = lines.lines().filter_map(Self::parse).collect();
         mounts.retain(|mount| path.starts_with(&mount.point));
         mounts.sort_by_key(|mount| mount.point.as_os_str().len());
         mounts
+    }
+
+    /// Parses `ID PARENT DEVICE ROOT POINT … - KIND SOURCE OPTIONS`.
+    fn parse(line: &str) -> Option<Self> {
+        let (of_mount, of_file_system) = line.split_once(" - ")?;
+        let unescape = |field: &str| field.replace("\\040", " ");
+        let mut of_mount = of_mount.split(' ').skip(3).map(unescape);
+        let mut of_file_system = of_file_system.split(' ').map(unescape);
+
+        Some(Self {
+            root: of_mount.next()?.trim_end_matches("//deleted").to_owned(),
+            point: of_mount.next()?.into(),
+            kind: of_file_system.next()?,
+            source: of_file_system.next()?,
+            options: of_file_system.next()?,
+        })
     }
 
     /// Whether it is a dataset of ZFS. The name of its pool does not tell which disks that has.
@@ -96,15 +106,28 @@ impl Mount {
         }
     }
 
+    /// Returns the file or the device through which a FUSE file system reads a file, where that is known.
+    pub(super) fn backing_of(&self, file: &Path) -> Option<PathBuf> {
+        match self.kind.as_str() {
+            "fuseblk" => Some(self.source.clone().into()),
+            MERGERFS => mergerfs_attribute(file, "user.mergerfs.fullpath").map(PathBuf::from),
+            _ => None,
+        }
+    }
+
     /// The directories that a mergerfs pool joins. `None` if only a part of the pool is mounted here.
     fn pool_branches(&self) -> Option<Vec<PathBuf>> {
         // The source of the mount has only what differs between their paths.
-        let mut list = vec![0; ATTRIBUTE_BYTES_MAX];
-        let control_file = self.point.join(".mergerfs");
-        let length =
-            rustix::fs::getxattr(control_file, "user.mergerfs.srcmounts", &mut list[..]).ok()?;
-        Some(str::from_utf8(&list[..length]).ok()?.split(':').map(PathBuf::from).collect())
+        let list = mergerfs_attribute(&self.point.join(".mergerfs"), "user.mergerfs.srcmounts")?;
+        Some(list.split(':').map(PathBuf::from).collect())
     }
+}
+
+fn mergerfs_attribute(path: &Path, name: &str) -> Option<String> {
+    let mut value = vec![0; ATTRIBUTE_BYTES_MAX];
+    let length = rustix::fs::getxattr(path, name, &mut value[..]).ok()?;
+    value.truncate(length);
+    String::from_utf8(value).ok()
 }
 
 /// Returns the kernel's names of the disks that hold a path, or the name of its ZFS pool. The set is
@@ -233,12 +256,8 @@ mod tests {
             ("9p", "drvfs", "rw,aname=drvfs", None),
             ("ext4", "/dev/sda1", "rw", None),
         ] {
-            let mount = Mount {
-                source: source.to_owned(),
-                point: PathBuf::new(),
-                kind: kind.to_owned(),
-                options: options.to_owned(),
-            };
+            let line = format!("36 25 0:50 / /mnt/nas rw shared:1 - {kind} {source} {options}");
+            let mount = Mount::parse(&line).expect("it is a line of mountinfo");
             assert_eq!(mount.server(), server, "{source}");
         }
     }

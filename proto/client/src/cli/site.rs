@@ -1,7 +1,8 @@
 //! Finds the [`Site`] of a folder or a server, so that processes on different machines can compare them.
 //!
 //! A file system is named by its machine's boot id and its disks. A share or an S3 server is named by its network addresses,
-//! unless this machine serves it. All names are hashed, because every account may read those of the nodes. These functions block.
+//! unless this machine serves it. Names are hashed so that they can be compared without being shown, although an address can be
+//! guessed from its hash. These functions block.
 
 use std::{
     collections::BTreeSet,
@@ -37,19 +38,15 @@ pub fn machine_name() -> String {
 #[must_use]
 pub fn site_of_path(path: &Path) -> Site {
     let Some((folder, device)) = nearest_existing(path) else {
-        return Site { machine: [machine_name()].into(), ..Site::default() };
+        return this_machine();
     };
 
     let mount = Mount::of(&folder);
     if let Some(mount) = &mount
         && let Some(server) = mount.server()
     {
-        let machine = machine_at(server, &addresses_of(server));
-        return Site {
-            machine,
-            devices: [hashed(&mount.source)].into(),
-            kind: SiteKind::Unidentified,
-        };
+        let devices = [hashed(&mount.source)].into();
+        return Site { devices, ..machine_at(server, &addresses_of(server)) };
     }
 
     let disks = disks_of(&folder);
@@ -63,7 +60,7 @@ pub fn site_of_path(path: &Path) -> Site {
         _ => SiteKind::Identified,
     };
     let devices = disks.iter().chain([&device.to_string()]).map(|name| hashed(name)).collect();
-    Site { machine: [machine_name()].into(), devices, kind }
+    Site { devices, kind, ..this_machine() }
 }
 
 /// Returns the site of a bucket. The buckets of a provider on the internet are independent of each other, but those of a server
@@ -71,42 +68,45 @@ pub fn site_of_path(path: &Path) -> Site {
 #[must_use]
 pub fn site_of_bucket(server: &Authority, bucket: &str) -> Site {
     let addresses = addresses_of(server.host());
-    let machine = machine_at(server.host(), &addresses);
+    let site = machine_at(server.host(), &addresses);
 
-    if machine.contains(&machine_name()) || addresses.iter().copied().any(is_private) {
+    if site.machine.contains(&machine_name()) || addresses.iter().copied().any(is_private) {
         let port = server.port_u16().unwrap_or_default();
-        Site {
-            machine,
-            devices: [hashed(&format!("port {port}"))].into(),
-            kind: SiteKind::Unidentified,
-        }
+        Site { devices: [hashed(&format!("port {port}"))].into(), ..site }
     } else {
-        Site { machine, devices: [hashed(bucket)].into(), kind: SiteKind::Identified }
+        Site { devices: [hashed(bucket)].into(), kind: SiteKind::Identified, ..site }
     }
 }
 
-/// Returns a site that stands for every share and bucket that is served at these addresses. Loopback is left out, since it means
-/// another machine to whoever compares the site.
+/// Returns a site that stands for every share and bucket that is served at these addresses.
 #[must_use]
-pub fn site_of_servers(addresses: impl IntoIterator<Item = IpAddr>) -> Site {
-    let reachable = addresses.into_iter().filter(|ip| !is_local_only(*ip));
-    Site { machine: reachable.map(|ip| hashed(&ip.to_string())).collect(), ..Site::default() }
+pub fn site_of_servers(addresses: &BTreeSet<IpAddr>) -> Site {
+    Site { addresses: names_of(addresses), ..Site::default() }
 }
 
 /// Returns the site that stands for all that the machine at `HOST:PORT` serves.
 #[must_use]
 pub fn site_of_servers_at(addr: &str) -> Site {
     let addresses = addr.parse::<Authority>().map(|addr| addresses_of(addr.host()));
-    site_of_servers(addresses.unwrap_or_default())
+    site_of_servers(&addresses.unwrap_or_default())
 }
 
-/// Returns the topmost folder of the file system that has this path, or would have it. For example, that is `/media/usb` for
-/// `/media/usb/films` while the disk is mounted, and `/` while it is not.
+/// Names the mount that has this path, or would have it. For example, that is `/media/usb` for `/media/usb/films` while the disk is
+/// mounted, and `/` while it is not.
+///
+/// A container's volume is a mount even if the disk behind it is absent. So the folder that is mounted follows in brackets, as in
+/// `/backup[/media/usb]`, unless it is the top of its file system.
 #[must_use]
-pub fn mount_point_of(path: &Path) -> Option<PathBuf> {
+pub fn mount_point_of(path: &Path) -> Option<String> {
+    // systemd's `ReadWritePaths` mounts a folder of the disk once more, so the topmost folder of the device counts.
     let (folder, device) = nearest_existing(path)?;
     let is_on_device = |above: &&Path| fs::metadata(above).is_ok_and(|it| it.dev() == device);
-    folder.ancestors().take_while(is_on_device).last().map(Path::to_owned)
+    let top = folder.ancestors().take_while(is_on_device).last()?;
+
+    Some(match Mount::of(top) {
+        Some(mount) if mount.root != "/" => format!("{}[{}]", top.display(), mount.root),
+        Some(_) | None => top.display().to_string(),
+    })
 }
 
 /// Returns the path or the nearest folder above it that exists, without links, and the number of its file system.
@@ -117,18 +117,27 @@ fn nearest_existing(path: &Path) -> Option<(PathBuf, u64)> {
     Some((existing, device))
 }
 
-/// Returns the names of the machine that a host name leads to.
-fn machine_at(host: &str, addresses: &BTreeSet<IpAddr>) -> BTreeSet<String> {
+/// Returns a site on an unidentified disk of this machine.
+fn this_machine() -> Site {
+    Site { machine: [machine_name()].into(), ..site_of_servers(&own_addresses()) }
+}
+
+/// Returns a site on an unidentified disk of the machine that a host name leads to.
+fn machine_at(host: &str, addresses: &BTreeSet<IpAddr>) -> Site {
     let own = own_addresses();
     if addresses.iter().any(|ip| is_local_only(*ip) || own.contains(ip)) {
-        let mut names = site_of_servers(own).machine;
-        names.insert(machine_name());
-        return names;
+        return this_machine();
     }
 
-    let mut names = site_of_servers(addresses.iter().copied()).machine;
-    names.insert(hashed(&host.to_ascii_lowercase()));
-    names
+    let mut machine = names_of(addresses);
+    machine.insert(hashed(&host.to_ascii_lowercase()));
+    Site { machine, ..Site::default() }
+}
+
+/// Loopback is left out, since it means another machine to whoever compares the names.
+fn names_of(addresses: &BTreeSet<IpAddr>) -> BTreeSet<String> {
+    let reachable = addresses.iter().filter(|ip| !is_local_only(**ip));
+    reachable.map(|ip| hashed(&ip.to_string())).collect()
 }
 
 fn is_local_only(ip: IpAddr) -> bool {
@@ -152,9 +161,9 @@ mod tests {
     #[test]
     fn a_bucket_on_loopback_may_be_on_any_disk_of_this_machine() {
         let disk = Site {
-            machine: [machine_name()].into(),
             devices: ["sda".to_owned()].into(),
             kind: SiteKind::Identified,
+            ..this_machine()
         };
         assert_eq!(
             bucket("127.0.0.1:8333", "films").independence_from([&disk]),
@@ -164,14 +173,14 @@ mod tests {
 
     #[test]
     fn a_bucket_at_the_address_of_a_node_may_be_on_its_disk() {
-        let node = site_of_servers_at("192.0.2.5:7400");
+        let node = site_of_servers_at("198.51.100.5:7400");
 
         assert_eq!(
-            bucket("192.0.2.5:9000", "films").independence_from([&node]),
+            bucket("198.51.100.5:9000", "films").independence_from([&node]),
             Independence::Unknown
         );
         assert_eq!(
-            bucket("192.0.2.6:9000", "films").independence_from([&node]),
+            bucket("198.51.100.6:9000", "films").independence_from([&node]),
             Independence::Independent
         );
     }
@@ -180,7 +189,7 @@ mod tests {
     fn two_buckets_are_independent_only_at_a_provider() {
         let compare = |server: &str| bucket(server, "a").independence_from([&bucket(server, "b")]);
 
-        assert_eq!(compare("192.0.2.5:9000"), Independence::SharedDevice);
+        assert_eq!(compare("198.51.100.5:9000"), Independence::SharedDevice);
         assert_eq!(compare("[2001:db8::1]:443"), Independence::Independent);
     }
 

@@ -59,13 +59,16 @@ pub struct Tag {
 /// The hardware beneath a folder or a bucket. Its names are opaque, and hold only until that machine restarts.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Site {
-    /// Sites with a common name are on one machine.
+    /// The boot id if it was seen from its own machine, or else the addresses of its server.
     #[prost(string, repeated, tag = "1")]
     pub machine: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "2")]
     pub devices: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(enumeration = "site::Kind", tag = "3")]
     pub kind: i32,
+    /// The network addresses of its machine, if it was seen from there.
+    #[prost(string, repeated, tag = "4")]
+    pub addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Nested message and enum types in `Site`.
 pub mod site {
@@ -2738,7 +2741,7 @@ pub struct NodeReport {
     pub reads_screens: bool,
     #[prost(bool, tag = "20")]
     pub has_vision: bool,
-    /// Where its data is, and what its machine serves, so that a backup can tell if it is lost with them.
+    /// Where its data is, so that a backup can tell if it would be lost with it. They have no `addresses`.
     #[prost(message, repeated, tag = "21")]
     pub sites: ::prost::alloc::vec::Vec<Site>,
 }
@@ -14911,7 +14914,8 @@ pub struct BackupLocation {
     /// The name of the machine that has reached it.
     #[prost(string, tag = "1")]
     pub host: ::prost::alloc::string::String,
-    /// For a folder: the top of its file system, or of the one in which it would be created.
+    /// For a folder: the top of its file system, or of the one in which it would be created. For a bind mount, the
+    /// mounted folder follows in brackets.
     #[prost(string, tag = "2")]
     pub mount_point: ::prost::alloc::string::String,
     /// For a bucket. Empty for AWS.

@@ -7,8 +7,10 @@ use std::{
     collections::BTreeMap,
     path::{Path, PathBuf},
     sync::Arc,
+    time::Duration,
 };
 
+use tokio::{task::spawn_blocking, time::timeout};
 use vs_client::s3::options::StoreOptions;
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -26,6 +28,8 @@ use crate::{
 
 /// A request ends after the original that reaches this size, so that progress shows and no proxy gives up on it.
 const REQUEST_BYTES: u64 = 1 << 30;
+/// How long a folder may take to answer. A disk may have to spin up first.
+const FOLDER_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Why nothing can be read from a backup.
 #[derive(Clone, Debug, PartialEq)]
@@ -124,7 +128,7 @@ impl<'a> ConsultedBackup<'a> {
 
         // What was read before must not count for another disk.
         if let (Some(Ok(earlier)), Ok(now)) = (&self.site, &site)
-            && earlier.devices != now.devices
+            && (&earlier.devices, earlier.kind) != (&now.devices, now.kind)
         {
             let failure = Failure::new(ErrorCode::Conflict, "its disk was changed meanwhile")
                 .hint("verify again");
@@ -138,15 +142,16 @@ impl<'a> ConsultedBackup<'a> {
         originals: &[Original],
         reading: v1::BackupReading,
     ) -> Result<Site, Obstacle> {
-        let recorded = self.located.location.clone().unwrap_or_default();
+        let recorded = self.located.location.as_ref();
         let searched = reading.location.unwrap_or_default();
         let Some(found) = reading.found else {
-            let is_same_disk =
-                recorded.host == searched.host && recorded.mount_point == searched.mount_point;
-            return Err(if is_same_disk || is_in_bucket(&reading.place) {
-                Obstacle::Missing
-            } else {
-                Obstacle::Away
+            return Err(match recorded.and_then(|recorded| recorded.explain_absence(&searched)) {
+                Some(v1::BackupPresence::Missing) => Obstacle::Missing,
+                _ if is_in_bucket(&reading.place) => {
+                    let failure = Failure::new(ErrorCode::NotFound, "it is not on this server");
+                    Obstacle::Failed(failure.hint("check `--url` and AWS_ENDPOINT_URL"))
+                }
+                _ => Obstacle::Away,
             });
         };
 
@@ -165,10 +170,8 @@ impl<'a> ConsultedBackup<'a> {
                 "the node has not said where it is",
             )));
         };
-        // The owner's declaration was about the server that the backup was made through.
-        let is_declared =
-            recorded.is_remote && (self.located.is_scheduled || recorded.url == searched.url);
-        Ok(if is_declared { site.declared_remote() } else { site })
+        Ok(site
+            .with_declaration(recorded.is_some_and(|recorded| recorded.declares_remote(&searched))))
     }
 
     /// The call is not retried and has no time limit here, because the node limits the time of a read by its size.
@@ -186,13 +189,13 @@ impl<'a> ConsultedBackup<'a> {
     }
 
     async fn read_here(&self, originals: &[Original]) -> Result<v1::BackupReading, Failure> {
-        let reading =
-            Box::pin(read_originals(&self.place()?, originals, self.context.dry_run)).await?;
+        let place = self.place()?;
+        if !is_in_bucket(&self.located.place) {
+            check_responds(place.dir.clone()).await?;
+        }
 
-        // The first request says whether the backup is there. A later one is news only if it has found damage.
-        if originals.is_empty()
-            || reading.found.as_ref().is_some_and(|found| !found.damaged.is_empty())
-        {
+        let reading = Box::pin(read_originals(&place, originals, self.context.dry_run)).await?;
+        if reading.is_news(originals.len()) {
             known::report(reading.clone(), self.context).await;
         }
         Ok(reading)
@@ -230,4 +233,12 @@ impl<'a> ConsultedBackup<'a> {
         }
         Ok(BackupPlace { dir: PathBuf::from(place), store, key_file })
     }
+}
+
+/// Fails if a folder is on a share whose server is down, where any read would wait for ever.
+async fn check_responds(folder: PathBuf) -> Result<(), Failure> {
+    let opened = timeout(FOLDER_TIMEOUT, spawn_blocking(move || drop(folder.read_dir()))).await;
+    opened
+        .map(drop)
+        .map_err(|_| Failure::new(ErrorCode::Timeout, "its disk or its server does not respond"))
 }

@@ -2,6 +2,7 @@
 
 use std::{
     collections::HashMap,
+    io::ErrorKind,
     path::{Path, PathBuf},
 };
 
@@ -21,12 +22,19 @@ impl EnclosingBackups {
         let file = file.canonicalize().unwrap_or_else(|_| file.to_owned());
         let folder = file.parent()?;
 
-        let site = self.0.entry(folder.to_owned()).or_insert_with(|| {
-            folder
-                .ancestors()
-                .find(|above| above.join(OWN).join("videos").is_dir())
-                .map(site_of_path)
-        });
+        let site = self
+            .0
+            .entry(folder.to_owned())
+            .or_insert_with(|| folder.ancestors().find(|above| is_backup(above)).map(site_of_path));
         site.clone()
+    }
+}
+
+/// Only the owner of a backup may enter its subfolder, whereas others may be able to read the videos beside that.
+fn is_backup(folder: &Path) -> bool {
+    let own = folder.join(OWN);
+    match own.join("videos").metadata() {
+        Ok(records) => records.is_dir(),
+        Err(error) => error.kind() == ErrorKind::PermissionDenied && own.is_dir(),
     }
 }

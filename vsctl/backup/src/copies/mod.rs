@@ -106,7 +106,7 @@ pub async fn count_copies(
             let mut page = Vec::from_iter(
                 page.into_iter().map(|file| CountedFile { file, answers: Vec::new() }),
             );
-            if page.iter().any(|file| lacks_copies(file, options)) {
+            if page.iter().any(|file| has_few_copies(file, options)) {
                 let counter = match &mut counter {
                     Some(counter) => counter,
                     None => counter.insert(Counter::new(options, context).await?),
@@ -121,7 +121,7 @@ pub async fn count_copies(
     try_join(verify(paths, queue, context), consult_all).await.map(|((), files)| files)
 }
 
-fn lacks_copies(file: &CountedFile, options: &CountOptions) -> bool {
+fn has_few_copies(file: &CountedFile, options: &CountOptions) -> bool {
     file.file.intact_check().is_some() && file.copies() < options.copies_needed
 }
 
@@ -129,8 +129,7 @@ fn lacks_copies(file: &CountedFile, options: &CountOptions) -> bool {
 struct Counter<'a> {
     options: &'a CountOptions,
     backups: Vec<ConsultedBackup<'a>>,
-    library_sites: Vec<Site>,
-    enclosing: EnclosingBackups,
+    judge: Judge,
 }
 
 impl<'a> Counter<'a> {
@@ -143,50 +142,33 @@ impl<'a> Counter<'a> {
             ConsultedBackup::new(backup, &options.store, options.key_file.as_deref(), context)
         };
         let backups = located.into_iter().map(consult).collect();
-        Ok(Self { options, backups, library_sites, enclosing: EnclosingBackups::default() })
+        let judge = Judge { library_sites, enclosing: EnclosingBackups::default() };
+        Ok(Self { options, backups, judge })
     }
 
+    /// Asks one backup after the other, each for the files that still have too few copies.
     async fn consult_backups(&mut self, files: &mut [CountedFile]) {
         for backup in &mut self.backups {
-            let mut lacking =
-                Vec::from_iter(files.iter_mut().filter(|file| lacks_copies(file, self.options)));
-            if lacking.is_empty() {
+            let mut files =
+                Vec::from_iter(files.iter_mut().filter(|file| has_few_copies(file, self.options)));
+            if files.is_empty() {
                 return;
             }
 
-            if let Ok(site) = backup.site().await {
-                let mut wanted = Vec::new();
-                for file in &lacking {
-                    let is_useful = objection(
-                        &site,
-                        backup.located(),
-                        file,
-                        &self.library_sites,
-                        &mut self.enclosing,
-                    )
-                    .is_none();
-                    if is_useful && let Some((original, check)) = original_of(file) {
-                        wanted.push((original, check.holder_bytes));
-                    }
-                }
-                backup.read(wanted).await;
-            }
+            let objections = match backup.site().await {
+                Ok(site) => Vec::from_iter(
+                    files.iter().map(|file| self.judge.objection(&site, backup.located(), file)),
+                ),
+                Err(obstacle) => vec![Some(Evidence::Unreached(obstacle)); files.len()],
+            };
 
-            let site = backup.site().await;
-            for file in &mut lacking {
-                let evidence = match &site {
-                    Ok(site) => objection(
-                        site,
-                        backup.located(),
-                        file,
-                        &self.library_sites,
-                        &mut self.enclosing,
-                    )
-                    .unwrap_or_else(|| evidence_of_reading(backup, site, file)),
-                    Err(obstacle) if was_saved_to(backup.located(), file) => {
-                        Evidence::Unreached(obstacle.clone())
-                    }
-                    Err(_) => Evidence::NotSaved,
+            let useful = files.iter().zip(&objections).filter(|(_, objection)| objection.is_none());
+            backup.read(useful.filter_map(|(file, _)| original_of(file)).collect()).await;
+
+            for (file, objection) in files.iter_mut().zip(objections) {
+                let evidence = match objection {
+                    Some(objection) => objection,
+                    None => evidence_of_reading(backup, file).await,
                 };
                 file.answers.push(BackupAnswer { backup: backup.located().clone(), evidence });
             }
@@ -194,54 +176,61 @@ impl<'a> Counter<'a> {
     }
 }
 
-/// Says why a backup at this site would be no further copy of a file, even if it has the file.
-fn objection(
-    site: &Site,
-    backup: &v1::LocatedBackup,
-    file: &CountedFile,
-    library_sites: &[Site],
-    enclosing: &mut EnclosingBackups,
-) -> Option<Evidence> {
-    // The nodes' reports may be a moment old, so the sites that they have just read from are compared too.
-    let check = file.file.intact_check();
-    let read_sites = Vec::from_iter(check.iter().flat_map(|check| &check.sites).map(Site::from));
-    let from_library = site.independence_from(library_sites.iter().chain(&read_sites));
-    if from_library != Independence::Independent {
-        return Some(Evidence::DependsOnLibrary(from_library));
-    }
-
-    if site.independence_from(file.counted_sites()) != Independence::Independent {
-        return Some(Evidence::DependsOnBackup);
-    }
-
-    // No declaration makes a folder independent of the files in it.
-    if !is_in_bucket(&backup.place)
-        && let Some(around) = enclosing.site_around(&file.file.path)
-    {
-        let around =
-            if site.kind == SiteKind::DeclaredRemote { around.declared_remote() } else { around };
-        if site.independence_from([&around]) != Independence::Independent {
-            return Some(Evidence::ContainsFile);
-        }
-    }
-    None
+/// What a backup has to be independent of.
+struct Judge {
+    library_sites: Vec<Site>,
+    enclosing: EnclosingBackups,
 }
 
-fn evidence_of_reading(backup: &ConsultedBackup<'_>, site: &Site, file: &CountedFile) -> Evidence {
+impl Judge {
+    /// Says why a backup at this site would be no further copy of a file, even if it has the file.
+    fn objection(
+        &mut self,
+        site: &Site,
+        backup: &v1::LocatedBackup,
+        file: &CountedFile,
+    ) -> Option<Evidence> {
+        // The nodes' reports may be a moment old, so the sites that they have just read from are compared too.
+        let check = file.file.intact_check();
+        let read_sites =
+            Vec::from_iter(check.iter().flat_map(|check| &check.sites).map(Site::from));
+        let from_library = site.independence_from(self.library_sites.iter().chain(&read_sites));
+        if from_library != Independence::Independent {
+            return Some(Evidence::DependsOnLibrary(from_library));
+        }
+
+        if site.independence_from(file.counted_sites()) != Independence::Independent {
+            return Some(Evidence::DependsOnBackup);
+        }
+
+        // No declaration makes a folder independent of the files in it.
+        if !is_in_bucket(&backup.place)
+            && let Some(around) = self.enclosing.site_around(&file.file.path)
+        {
+            let around = around.with_declaration(site.kind == SiteKind::DeclaredRemote);
+            if site.independence_from([&around]) != Independence::Independent {
+                return Some(Evidence::ContainsFile);
+            }
+        }
+        None
+    }
+}
+
+async fn evidence_of_reading(backup: &mut ConsultedBackup<'_>, file: &CountedFile) -> Evidence {
+    let site = match backup.site().await {
+        Ok(site) => site,
+        Err(obstacle) => return Evidence::Unreached(obstacle),
+    };
     match original_of(file).and_then(|(original, _)| backup.state_of(original)) {
-        Some(SavedState::Intact) => Evidence::Counted(site.clone()),
+        Some(SavedState::Intact) => Evidence::Counted(site),
         Some(SavedState::Damaged) => Evidence::Damaged,
         Some(SavedState::NotSaved) | None => Evidence::NotSaved,
     }
 }
 
-/// Returns the original that a backup would have of a file: the file itself, or the pack or the video that contains it.
-fn original_of(file: &CountedFile) -> Option<(Original, &v1::FileCheck)> {
+/// Returns the original that a backup would have of a file, and its length. It is the file itself, or the pack or the video that
+/// contains the file.
+fn original_of(file: &CountedFile) -> Option<(Original, u64)> {
     let check = file.file.intact_check()?;
-    Some((Original::from_wire(&check.holder, &check.holder_sha256)?, check))
-}
-
-/// Whether the library remembers that a run has saved the file there. It only chooses the advice, and never counts.
-fn was_saved_to(backup: &v1::LocatedBackup, file: &CountedFile) -> bool {
-    file.file.intact_check().is_some_and(|check| check.saved_to.contains(&backup.place))
+    Some((Original::from_wire(&check.holder, &check.holder_sha256)?, check.holder_bytes))
 }

@@ -8,6 +8,7 @@ use vs_core::{
     id::VideoId,
     limit::PAGE_ITEMS_MAX,
     text::counted,
+    version::COMMAND_VERSION,
 };
 use vs_json::filter::Filter;
 use vs_wire::v1;
@@ -35,6 +36,18 @@ pub(crate) fn check_not_gone(folder: &Medium, library: &BackupRegistration) -> R
     Err(Failure::new(ErrorCode::Conflict, format!("the backup in {} is missing", folder.place))
         .because("this library was backed up there before; nothing was written")
         .hint("mount its disk, or add `--new` to start a new backup there"))
+}
+
+/// Until the cluster version has risen, the library could not remember the declaration.
+pub(crate) async fn check_may_declare_remote(context: &Context) -> Result<(), Failure> {
+    if context.stale_status().await?.cluster_version >= COMMAND_VERSION {
+        return Ok(());
+    }
+    Err(Failure::new(
+        ErrorCode::Conflict,
+        "`--remote` cannot be used until the upgrade is finished",
+    )
+    .hint("vsctl cluster upgrade finish"))
 }
 
 /// A recovered library may be older than its backup, and would replace newer details by its own.

@@ -84,6 +84,9 @@ pub async fn open_locked(
 
     // Only a caller who sees every video may ask for the settings, so anybody else is refused here.
     fetch_settings(context).await?;
+    if options.remote {
+        guards::check_may_declare_remote(context).await?;
+    }
     if !options.new
         && let Some(folder) = options.place.as_folder()
     {
@@ -184,8 +187,7 @@ impl<'a> Update<'a> {
         }
 
         let location = location_of(&backup.medium, library.backup.as_ref(), options.remote);
-        let site = backup.medium.site()?;
-        let site = if location.is_remote { site.declared_remote() } else { site };
+        let site = backup.medium.site()?.with_declaration(location.is_remote);
         let independence = warn_if_dependent(&backup.medium.place, &site, context).await?;
 
         let mut update = Self::begin(backup, library.backup, has_quorum, options, context)?;
@@ -381,9 +383,10 @@ impl<'a> Update<'a> {
         if context.dry_run {
             return Ok(());
         }
-        self.reading.damaged = self.copier.read_other_files(&self.reading.damaged).await?;
+        let damaged = self.copier.read_other_files(&self.reading.damaged).await?;
 
         let backup = &self.copier.backup;
+        self.reading.replace_damaged(backup, damaged).await;
         self.reading.save(backup).await?;
         let ended = Run::new(self.copier.run_ms, context.began_at_ms, failed.is_empty());
         self.copier.history.end_run(backup, ended).await?;
@@ -539,11 +542,8 @@ fn location_of(
     is_declared: bool,
 ) -> v1::BackupLocation {
     let location = medium.location();
-    let was_declared = known.and_then(|known| known.location.as_ref()).is_some_and(|earlier| {
-        earlier.is_remote
-            && earlier.url == location.url
-            && earlier.mount_point == location.mount_point
-    });
+    let earlier = known.and_then(|known| known.location.as_ref());
+    let was_declared = earlier.is_some_and(|earlier| earlier.declares_remote(&location));
     v1::BackupLocation { is_remote: is_declared || was_declared, ..location }
 }
 

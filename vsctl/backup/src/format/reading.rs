@@ -39,10 +39,21 @@ impl Reading {
         read_checked(backup, &backup.own_path(FILE), KEY).unwrap_or_default()
     }
 
+    /// Like [`Self::read`], but with what another process has written since the backup was opened.
+    async fn read_again(backup: &Backup) -> Self {
+        drop(backup.medium.refresh(&backup.own_path(FILE)).await);
+        Self::read(backup)
+    }
+
+    /// Notes the damage that is left after a run, together with any that `vsctl verify` has found during that run.
+    pub(crate) async fn replace_damaged(&mut self, backup: &Backup, damaged: BTreeSet<VideoId>) {
+        let found_meanwhile = &Self::read_again(backup).await.damaged - &self.damaged;
+        self.damaged = &damaged | &found_meanwhile;
+    }
+
     /// Has the next run read these videos of an unlisted backup, and replace what is damaged. Returns how many are noted now.
     pub(crate) async fn add_damaged(backup: &Backup, videos: BTreeSet<VideoId>) -> u64 {
-        drop(backup.medium.refresh(&backup.own_path(FILE)).await);
-        let mut reading = Self::read(backup);
+        let mut reading = Self::read_again(backup).await;
         reading.damaged.extend(videos);
 
         // If the disk is read-only, the library knows of more damage than this file, and the next run then reads everything.

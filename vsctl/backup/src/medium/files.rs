@@ -111,8 +111,7 @@ impl Medium {
     pub(crate) fn location(&self) -> v1::BackupLocation {
         let host = gethostname().unwrap_or_default().to_string_lossy().into_owned();
         let Some(files) = self.bucket() else {
-            let mount_point =
-                mount_point_of(&self.root).unwrap_or_default().to_string_lossy().into_owned();
+            let mount_point = mount_point_of(&self.root).unwrap_or_default();
             return v1::BackupLocation { host, mount_point, ..Default::default() };
         };
 

@@ -161,8 +161,8 @@ impl BackupPlace {
 
         let header = self.dir.join(BACKUP_HEADER_KEY);
         let has_records =
-            !folder::entries(&self.dir.join(OWN).join("videos")).is_ok_and(|it| it.is_empty());
-        if !header.exists() && !has_records {
+            || !folder::entries(&self.dir.join(OWN).join("videos")).is_ok_and(|it| it.is_empty());
+        if !header.exists() && !has_records() {
             return Ok(None);
         }
         let key =

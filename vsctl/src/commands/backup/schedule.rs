@@ -106,9 +106,8 @@ async fn turn_on(place: &str, args: &ScheduleArgs, app: &App) -> Result<(), Fail
     } else {
         let settings = args.bucket.read_for_folder(&place_of(Path::new(place)), "backup")?;
         let node = node_of_folder(place, args.node, app).await?;
-        let site = site_of_path(Path::new(place));
-        warn_if_dependent(place, &if args.remote { site.declared_remote() } else { site }, app)
-            .await?;
+        let site = site_of_path(Path::new(place)).with_declaration(args.remote);
+        warn_if_dependent(place, &site, app).await?;
         (Some(node), settings)
     };
     let request = v1::SetBackupScheduleRequest {

@@ -21,6 +21,11 @@ const HINTS_BY_STATE: [(&[FileState], &str); 4] = [
     (&[FileState::Unchecked], "see `vsctl status`, and verify again"),
 ];
 
+const TEMPORARY_LIBRARY: &str =
+    "the library is temporary or in memory, so it is no copy; `vsd init` creates one that lasts";
+const NO_BACKUP: &str =
+    "only a backup on another disk is a further copy: `vsctl backup create DIR`";
+
 /// Returns the lines that stand before the answer.
 pub(super) fn lines(verdict: &Verdict<'_>) -> Vec<String> {
     let mut hints = Vec::new();
@@ -51,7 +56,7 @@ fn warnings_of_damage(verdict: &Verdict<'_>) -> Vec<String> {
     }
     for (name, (backup, count)) in damaged {
         let repair = if backup.is_scheduled {
-            "its node is repairing it".to_owned()
+            "its node will repair it".to_owned()
         } else {
             format!("repair it with `vsctl backup create {}`", shell_quote(name))
         };
@@ -66,22 +71,32 @@ fn warnings_of_damage(verdict: &Verdict<'_>) -> Vec<String> {
 /// Explains why files have too few copies. Each reason is given once.
 fn hints_on_copies(verdict: &Verdict<'_>) -> Vec<String> {
     let mut hints = Vec::new();
-    let mut add = |hint: String| {
-        if !hints.contains(&hint) {
+    let mut add = |hint: Option<String>| {
+        if let Some(hint) = hint
+            && !hints.contains(&hint)
+        {
             hints.push(hint);
         }
     };
 
     for finding in verdict.with_few_copies() {
         if finding.check().is_some_and(|check| check.library_copies == 0) {
-            add("the library is temporary or in memory, so it is no copy; `vsd init` creates one that lasts".to_owned());
+            add(Some(TEMPORARY_LIBRARY.to_owned()));
         }
 
         let answers = &finding.counted.answers;
-        answers.iter().filter_map(explain).for_each(&mut add);
+        let saved_to = finding.check().map_or(&[][..], |check| &check.saved_to);
+        for BackupAnswer { backup, evidence } in answers {
+            add(explain(backup, evidence));
+
+            // Plugging the disk in will not be enough.
+            if *evidence == Evidence::Unreached(Obstacle::Away) && !saved_to.contains(&backup.place)
+            {
+                add(explain(backup, &Evidence::NotSaved));
+            }
+        }
         if !answers.iter().any(could_count) {
-            add("only a backup on another disk is a further copy: `vsctl backup create DIR`"
-                .to_owned());
+            add(Some(NO_BACKUP.to_owned()));
         }
     }
     hints
@@ -92,7 +107,7 @@ fn could_count(answer: &BackupAnswer) -> bool {
     matches!(answer.evidence, Evidence::NotSaved | Evidence::Damaged | Evidence::Unreached(_))
 }
 
-fn explain(BackupAnswer { backup, evidence }: &BackupAnswer) -> Option<String> {
+fn explain(backup: &v1::LocatedBackup, evidence: &Evidence) -> Option<String> {
     let name = &backup.name;
     let quoted = shell_quote(name);
     let host = backup

@@ -136,8 +136,14 @@ fn finding_of(
             })
         }
         Some(_) | None => {
-            let searched = location_from_wire(reading.location.clone()?);
-            known.location.as_ref()?.explain_absence(&searched).map(BackupFinding::Presence)
+            let recorded = location_to_wire(known.location.clone()?);
+            Some(BackupFinding::Presence(
+                match recorded.explain_absence(reading.location.as_ref()?)? {
+                    v1::BackupPresence::Present => Presence::Present,
+                    v1::BackupPresence::Away => Presence::Away,
+                    v1::BackupPresence::Missing => Presence::Missing,
+                },
+            ))
         }
     }
 }

@@ -2,9 +2,15 @@
 //!
 //! A run judges its own backup. This module covers the other case, in which the library moves to the backup's disk afterwards.
 
-use std::path::Path;
+use std::{
+    path::{Path, PathBuf},
+    time::Duration,
+};
 
-use tokio::task::block_in_place;
+use tokio::{
+    task::{block_in_place, spawn_blocking},
+    time::timeout,
+};
 use vs_client::cli::site::{mount_point_of, site_of_path};
 use vs_core::{
     error::Failure,
@@ -18,7 +24,10 @@ use vsd_core_state::meta::{
 };
 use vsd_meta::Meta;
 
-/// Returns the sites that these nodes have reported: their disks, and what their machines serve.
+/// How long the folder of a backup is looked for. A share whose server is down may never answer.
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// Returns the sites of the disks that these nodes have reported.
 pub(super) fn reported_sites<'a>(nodes: impl IntoIterator<Item = &'a v1::NodeInfo>) -> Vec<Site> {
     let reports =
         nodes.into_iter().filter(|node| !node.is_removed()).filter_map(|node| node.report.as_ref());
@@ -26,17 +35,19 @@ pub(super) fn reported_sites<'a>(nodes: impl IntoIterator<Item = &'a v1::NodeInf
 }
 
 /// Returns a warning for each backup on this machine that is on the disk of a new chunk directory.
-pub(crate) fn warnings_for_new_dir(dir: &Path, backups: &[KnownBackup]) -> Vec<String> {
-    let new_site = [site_of_path(dir)];
-    let is_on_it =
-        |backup: &&KnownBackup| judge(backup, &new_site) == Some(Independence::SharedDevice);
-    let warning = |backup: &KnownBackup| {
-        format!(
-            "the backup in {} is on the same disk, and will no longer count as a copy",
-            backup.place
-        )
-    };
-    backups.iter().filter(is_on_it).map(warning).collect()
+pub(crate) async fn warnings_for_new_dir(dir: &Path, backups: &[KnownBackup]) -> Vec<String> {
+    let new_site = [block_in_place(|| site_of_path(dir))];
+
+    let mut warnings = Vec::new();
+    for backup in backups {
+        if judge(backup, &new_site).await == Some(Independence::SharedDevice) {
+            warnings.push(format!(
+                "the backup in {} is on the same disk, and will no longer count as a copy",
+                backup.place
+            ));
+        }
+    }
+    warnings
 }
 
 /// Judges the backups on this machine whenever this node's disks change. It runs for ever.
@@ -64,7 +75,7 @@ pub async fn keep_judging_backups(meta: Meta) {
 async fn note_dependent_backups(meta: &Meta, sites: &[Site]) -> Result<(), Failure> {
     let backups = meta.local().view().notes()?.backups;
     for backup in backups {
-        let Some(independence) = block_in_place(|| judge(&backup, sites)) else { continue };
+        let Some(independence) = judge(&backup, sites).await else { continue };
         if independence > backup.independence() {
             let finding = BackupFinding::Independence(independence);
             meta.change_as_node(Command::BackupObserve { place: backup.place, finding }).await?;
@@ -73,18 +84,19 @@ async fn note_dependent_backups(meta: &Meta, sites: &[Site]) -> Result<(), Failu
     Ok(())
 }
 
-/// Returns `None` unless the backup's folder is on this machine, and its disk is mounted.
-fn judge(backup: &KnownBackup, sites: &[Site]) -> Option<Independence> {
-    let folder = Path::new(&backup.place);
-    let location = backup.location.as_ref()?;
-    if location.host != host_name()
-        || !folder.is_absolute()
-        || mount_point_of(folder)? != Path::new(&location.mount_point)
-    {
-        return None;
-    }
+/// Returns `None` unless this node sees the backup's folder where its last run did. A sandbox may hide it behind another mount.
+async fn judge(backup: &KnownBackup, sites: &[Site]) -> Option<Independence> {
+    let location = backup.location.clone().filter(|location| location.host == host_name())?;
+    let folder = PathBuf::from(&backup.place);
 
-    let site = site_of_path(folder);
-    let site = if location.is_remote { site.declared_remote() } else { site };
+    let look_up = move || {
+        let is_there = folder.is_absolute()
+            && folder.is_dir()
+            && mount_point_of(&folder)? == location.mount_point;
+        is_there.then(|| site_of_path(&folder).with_declaration(location.is_remote))
+    };
+    let Ok(Ok(Some(site))) = timeout(LOOKUP_TIMEOUT, spawn_blocking(look_up)).await else {
+        return None;
+    };
     Some(site.independence_from(sites))
 }

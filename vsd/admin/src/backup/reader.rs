@@ -5,19 +5,22 @@
 //!
 //! Invariant: the caller learns only whether its own originals are intact. No key and no credential leaves a node.
 
-use std::{sync::Arc, time::Duration};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use tokio::{sync::Semaphore, task::block_in_place, time::timeout};
 use vs_client::{
-    cli::site::site_of_servers_at,
-    connect::{Client, channel::call},
+    cli::{
+        addresses::own_addresses,
+        site::{site_of_servers, site_of_servers_at},
+    },
+    connect::Client,
 };
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
     limit::PAGE_ITEMS_MAX,
 };
-use vs_wire::v1;
+use vs_wire::{failure_from_status, v1};
 use vsd_base::{boxed, config::Config};
 use vsd_core_state::{
     access::caller::Caller,
@@ -42,7 +45,7 @@ use super::{
 /// How many children read backups at a time.
 const READS_AT_ONCE: usize = 2;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
-/// A read may take this long, and as long again as its bytes need at the slowest rate.
+/// A read may take this long, plus the time that its bytes need at the slowest rate.
 const READ_TIMEOUT_BASE: Duration = Duration::from_secs(300);
 const READ_BYTES_PER_S_MIN: u64 = 100_000;
 
@@ -69,9 +72,10 @@ impl BackupReader {
         let backups = view.notes()?.backups;
         let items = backups.into_iter().rev().map(|backup| located(backup, &targets)).collect();
 
-        // A node in a container has only the container's addresses, but advertises one of its machine.
+        // A node in a container has only the container's addresses, but may advertise one of its machine.
         let nodes = meta.node_infos(&view)?;
         let mut sites = reported_sites(&nodes);
+        sites.push(site_of_servers(&own_addresses()));
         let members = nodes.iter().filter(|node| !node.is_removed());
         block_in_place(|| sites.extend(members.map(|node| site_of_servers_at(&node.addr))));
 
@@ -99,18 +103,14 @@ impl BackupReader {
         let leader = meta.cluster_state().leader.map(NodeId);
         let on_duty = target.schedule.folder.as_ref().map(|folder| folder.node).or(leader);
         let read = match on_duty {
-            // A request is passed on only once, even if the leader changes meanwhile.
             Some(node) if node == meta.node() => {
                 self.read_here(&target.schedule, &request, limit).await
             }
-            Some(node) if !request.is_forwarded => self.forward(node, request, limit).await,
+            // A request is passed on only once, even if the leader changes meanwhile.
+            Some(node) if !request.is_forwarded => self.forward(node, request).await,
             Some(_) | None => Err(Failure::new(ErrorCode::Busy, "the leader is changing")),
         };
-        if caller.has(Scope::Operate) {
-            read
-        } else {
-            read.map(without_server).map_err(without_details)
-        }
+        if caller.has(Scope::Operate) { read } else { read.map_err(without_details) }
     }
 
     async fn read_here(
@@ -119,28 +119,30 @@ impl BackupReader {
         request: &v1::ReadBackupRequest,
         limit: Duration,
     ) -> Result<v1::BackupReading, Failure> {
-        let read = async {
-            let _permit = self.permits.acquire().await;
-            read_with_child(&self.scheduler.tiers, &self.config, schedule, request).await
-        };
+        // The wait for a permit does not count, or a short read would fail behind two long ones.
+        let _permit = self.permits.acquire().await;
+        let read = read_with_child(&self.scheduler.tiers, &self.config, schedule, request);
         let timed_out =
             |_| Failure::new(ErrorCode::Timeout, "its disk or its server does not respond");
-        let reading = timeout(limit, read).await.map_err(timed_out)??;
+        let mut reading = timeout(limit, read).await.map_err(timed_out)??;
 
         // The reading stands even if it cannot be recorded, as on a full disk.
         if !request.dry_run
+            && reading.is_news(request.originals.len())
             && let Err(failure) = observe(&self.scheduler.meta, &reading).await
         {
             tracing::debug!(%failure, "cannot record what was found of a backup");
         }
+
+        hide_server(&mut reading.location);
         Ok(reading)
     }
 
+    /// The call has no time limit here, because the other node limits the read.
     async fn forward(
         &self,
         node: NodeId,
         request: v1::ReadBackupRequest,
-        limit: Duration,
     ) -> Result<v1::BackupReading, Failure> {
         let meta = &self.scheduler.meta;
         let nodes = meta.node_infos(&meta.local().view())?;
@@ -153,15 +155,16 @@ impl BackupReader {
 
         let client = Client::connect(meta.connector(), &[addr], CONNECT_TIMEOUT).await?;
         let request = v1::ReadBackupRequest { is_forwarded: true, ..request };
-        call(limit + CONNECT_TIMEOUT, client.backup().read_backup(request)).await
+        let response = client.backup().read_backup(request).await;
+        response.map(tonic::Response::into_inner).map_err(|status| failure_from_status(&status))
     }
 }
 
 pub(super) fn located(backup: KnownBackup, targets: &[BackupTarget]) -> v1::LocatedBackup {
     let is_scheduled = targets.iter().any(|target| target.schedule.place() == backup.place);
     let mut location = backup.location.map(location_to_wire);
-    if is_scheduled && let Some(location) = &mut location {
-        location.url.clear();
+    if is_scheduled {
+        hide_server(&mut location);
     }
 
     v1::LocatedBackup {
@@ -173,7 +176,7 @@ pub(super) fn located(backup: KnownBackup, targets: &[BackupTarget]) -> v1::Loca
     }
 }
 
-/// Leaves out the originals that the caller may not ask for. Returns the bytes of the others.
+/// Leaves out repeated originals, and those that the caller may not ask for. Returns the bytes of the others.
 fn keep_permitted(
     view: &View<'_>,
     caller: &Caller,
@@ -185,9 +188,12 @@ fn keep_permitted(
     }
 
     let mut bytes = 0;
+    let mut seen = BTreeSet::new();
     for original in std::mem::take(originals) {
         let Some(record) = view.video(parse_id(&original.video, "video")?)? else { continue };
-        if caller.has(Scope::Operate) || view.is_held_by(&record, caller.account())? {
+        let is_permitted =
+            caller.has(Scope::Operate) || view.is_held_by(&record, caller.account())?;
+        if is_permitted && seen.insert(record.id) {
             bytes += view
                 .asset(record.asset)?
                 .and_then(|asset| Some(asset.original()?.bytes))
@@ -198,11 +204,11 @@ fn keep_permitted(
     Ok(bytes)
 }
 
-fn without_server(mut reading: v1::BackupReading) -> v1::BackupReading {
-    if let Some(location) = &mut reading.location {
+/// No client has to reach the server of a scheduled backup.
+fn hide_server(location: &mut Option<v1::BackupLocation>) {
+    if let Some(location) = location {
         location.url.clear();
     }
-    reading
 }
 
 /// A failure may name a bucket's server, so only operators get its text.

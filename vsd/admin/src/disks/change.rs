@@ -73,7 +73,7 @@ impl AdminService {
         if let Some(new) = &proposal.added {
             block_in_place(|| self.check_not_foreign(new, &known))?;
             let backups = self.meta.local().view().notes()?.backups;
-            plan.warnings.extend(block_in_place(|| warnings_for_new_dir(&new.path, &backups)));
+            plan.warnings.extend(warnings_for_new_dir(&new.path, &backups).await);
         }
         block_in_place(|| self.add_forecast(&mut plan, &proposal, &config))?;
         if let Some((dir, Fate::Dropped)) = proposal.old {

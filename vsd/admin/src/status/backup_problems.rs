@@ -68,10 +68,9 @@ pub(super) fn find(
     let is_safe = |backup: &&KnownBackup| {
         backup.independence() == Independence::Independent && backup.run_ms >= Some(deadline_ms)
     };
-    let is_lost_with_library =
-        |backup: &&&KnownBackup| backup.independence() >= Independence::SharedDevice;
-    if !in_use.iter().any(is_safe)
-        && let Some(backup) = in_use.last().filter(is_lost_with_library)
+    if let Some(backup) = in_use.last()
+        && backup.independence() >= Independence::SharedDevice
+        && !in_use.iter().any(is_safe)
     {
         let place = &backup.place;
         let what = if backup.is_in_memory {

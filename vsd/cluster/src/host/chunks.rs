@@ -82,7 +82,10 @@ impl CheckedDir {
         }
 
         let devices = disk.split('+').map(str::to_owned).collect();
-        Self { site, named_site: Site { machine, devices, kind: SiteKind::Identified } }
+        Self {
+            site,
+            named_site: Site { machine, devices, kind: SiteKind::Identified, ..Site::default() },
+        }
     }
 }
 

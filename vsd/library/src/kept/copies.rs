@@ -253,7 +253,7 @@ mod tests {
             _ => SiteKind::Identified,
         };
         let devices = devices.split_terminator('+').map(str::to_owned).collect();
-        Site { machine: [machine.to_owned()].into(), devices, kind }
+        Site { machine: [machine.to_owned()].into(), devices, kind, ..Site::default() }
     }
 
     /// Judges one group, given the chunk, the machine and the disk of each intact copy.

@@ -1,7 +1,4 @@
 //! Where a backup was made, and what was found there since.
-//!
-//! A disk in a drawer and a deleted backup both leave nothing at the backup's path. The mount point tells them apart: if the
-//! path is still on the file system that the last run wrote to, the disk is there and the backup is not.
 
 use serde::{Deserialize, Serialize};
 use vs_core::site::Independence;
@@ -11,7 +8,7 @@ use vs_core::site::Independence;
 pub struct BackupLocation {
     /// The name of the machine that has reached it.
     pub host: String,
-    /// The top of a folder's file system. Empty for a bucket.
+    /// Identifies the mount that a folder is on, such as `/mnt/usb`. Empty for a bucket.
     pub mount_point: String,
     /// The server of a bucket. Empty for AWS, and for a folder.
     pub url: String,
@@ -48,59 +45,5 @@ pub enum BackupFinding {
 impl Presence {
     pub(super) fn is_present(&self) -> bool {
         *self == Self::Present
-    }
-}
-
-impl BackupLocation {
-    /// Says what it means that a backup which was made here is not found `there`. Returns `None` if that proves nothing,
-    /// because the search was on another machine or server.
-    #[must_use]
-    pub fn explain_absence(&self, there: &Self) -> Option<Presence> {
-        let is_bucket = self.mount_point.is_empty();
-        if is_bucket {
-            return (self.url == there.url).then_some(Presence::Missing);
-        }
-
-        if self.host != there.host {
-            None
-        } else if self.mount_point == there.mount_point {
-            Some(Presence::Missing)
-        } else {
-            Some(Presence::Away)
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn folder(host: &str, mount_point: &str) -> BackupLocation {
-        BackupLocation {
-            host: host.to_owned(),
-            mount_point: mount_point.to_owned(),
-            ..BackupLocation::default()
-        }
-    }
-
-    #[test]
-    fn a_folder_is_missing_only_if_its_disk_is_mounted_on_its_machine() {
-        let made = folder("nas", "/mnt/usb");
-
-        assert_eq!(made.explain_absence(&folder("nas", "/mnt/usb")), Some(Presence::Missing));
-        assert_eq!(made.explain_absence(&folder("nas", "/")), Some(Presence::Away));
-        assert_eq!(made.explain_absence(&folder("laptop", "/mnt/usb")), None);
-    }
-
-    #[test]
-    fn a_bucket_is_missing_only_if_its_own_server_says_so() {
-        let at = |host: &str, url: &str| BackupLocation { url: url.to_owned(), ..folder(host, "") };
-        let made = at("n1", "https://s3.example.org");
-
-        assert_eq!(
-            made.explain_absence(&at("n2", "https://s3.example.org")),
-            Some(Presence::Missing)
-        );
-        assert_eq!(made.explain_absence(&at("n1", "")), None);
     }
 }
