@@ -101,7 +101,9 @@ pub(crate) async fn run(args: VerifyArgs, app: &App) -> anyhow::Result<Exit> {
         Ok(examined) => examined,
         Err(failure) => {
             print_failure(&failure, app.connection.color.value);
-            app.ui.message("Do not erase: nothing was verified");
+            if app.style.is_plain() {
+                drop(output::write("Do not erase: nothing was verified\n"));
+            }
             return Ok(failure.code.exit_status());
         }
     };
