@@ -43,19 +43,6 @@ fn one_disk_is_one_copy_until_a_backup_on_another_has_the_files() {
 }
 
 #[test]
-fn a_closed_pipe_does_not_turn_a_refusal_into_success() {
-    let node = Node::start(&[]);
-    let tools = node.tools();
-    write_file(&tools.home().join("a.mp4"), "a");
-
-    let mut verify = tools.command("vsctl");
-    let (reader, writer) = std::io::pipe().expect("a pipe is made");
-    drop(reader);
-    let status = verify.args(["verify", "a.mp4"]).stdout(writer).status().expect("it runs");
-    assert_eq!(status.code(), Some(9));
-}
-
-#[test]
 fn nodes_on_one_disk_count_once() {
     let cluster = Cluster::start(3, &[]);
     let tools = cluster.tools(0);

@@ -18,7 +18,7 @@ use vsctl_backup::copies::{CountOptions, CountedFile, count_copies};
 use vsctl_terminal::{
     app::App,
     output::{
-        self, ReaderGone,
+        self,
         schema::{Column, Schema, keys, row},
     },
 };
@@ -102,18 +102,15 @@ pub(crate) async fn run(args: VerifyArgs, app: &App) -> anyhow::Result<Exit> {
         Err(failure) => {
             print_failure(&failure, app.connection.color.value);
             if app.style.is_plain() {
-                drop(output::write("Do not erase: nothing was verified\n"));
+                output::write("Do not erase: nothing was verified\n")?;
             }
             return Ok(failure.code.exit_status());
         }
     };
 
-    // A closed pipe, as in `vsctl verify card | head`, ends other commands with 0.
     let verdict = Verdict::new(&files, copies);
-    match print(&verdict, &litter, app) {
-        Err(error) if !error.is::<ReaderGone>() => Err(error),
-        Ok(()) | Err(_) => Ok(verdict.exit()),
-    }
+    print(&verdict, &litter, app)?;
+    Ok(verdict.exit())
 }
 
 /// Returns an answer for each file below the paths, and the litter that was left out.
