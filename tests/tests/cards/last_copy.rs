@@ -6,7 +6,7 @@
 
 use std::{
     collections::BTreeSet,
-    fs,
+    env, fs,
     ops::RangeInclusive,
     path::{Path, PathBuf},
 };
@@ -22,7 +22,7 @@ use vs_tests::{
 use super::layouts::write_file;
 use crate::extract::support::{checksums_in, extract};
 
-const STEPS: usize = 24;
+const STEPS: usize = 8;
 const DISKS: usize = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -106,17 +106,31 @@ impl Household {
         dirs.filter(|dir| dir.is_dir()).collect()
     }
 
+    /// A mishap mostly hits the latest backup, since that is the one which a card depends on.
     fn choose_step(&mut self) -> Step {
         let disk = self.rng.index(DISKS);
-        let device = [Device::Disk(disk), Device::Disk(disk), Device::Memory, Device::System]
-            [self.rng.index(4)];
+        let any = [
+            Device::Disk(disk),
+            Device::Disk(disk),
+            Device::Disk(disk),
+            Device::Memory,
+            Device::System,
+        ][self.rng.index(5)];
+        let latest = self.steps.iter().rev().find_map(|step| match step {
+            Step::BackUp(device) => Some(*device),
+            _ => None,
+        });
+        let Some(latest) = latest else { return Step::BackUp(any) };
+
+        let hit = if self.rng.below(4) == 0 { any } else { latest };
+        let hit_disk = if let Device::Disk(number) = hit { number } else { disk };
         match self.rng.below(16) {
             0..2 => Step::Upload,
-            2..7 => Step::BackUp(device),
-            7..9 => Step::DeleteBackup(device),
-            9..11 => Step::DamageBackup(device),
-            11..13 => Step::Move(disk),
-            13 => Step::Mirror(disk),
+            2..7 => Step::BackUp(any),
+            7..9 => Step::DeleteBackup(hit),
+            9..11 => Step::DamageBackup(hit),
+            11..13 => Step::Move(hit_disk),
+            13 => Step::Mirror(hit_disk),
             14 => Step::DamageChunk,
             _ => Step::Purge,
         }
@@ -178,7 +192,7 @@ impl Household {
         (!videos.is_empty()).then(|| text(&videos[self.rng.index(videos.len())]["id"]).to_owned())
     }
 
-    /// Flips a bit of a saved original, or of the record that names it.
+    /// Flips a bit of a saved original, or of a record.
     fn damage_any_file(&mut self, backup: &Path) {
         let mut files = files_below(backup);
         files.retain(|file| {
@@ -302,7 +316,7 @@ impl Household {
 
 /// Returns how often `verify` has passed, or `None` if disks cannot be mounted.
 fn live(seed: u64) -> Option<usize> {
-    eprintln!("seed {seed}");
+    eprintln!("run again with VS_SEED={seed}");
     let mut household = Household::new(seed)?;
     household.take(Step::Upload);
 
@@ -327,7 +341,13 @@ fn live(seed: u64) -> Option<usize> {
     Some(passes)
 }
 
+/// `VS_SEED` repeats one household instead.
 fn live_all(seeds: RangeInclusive<u64>) {
+    if let Some(seed) = env::var("VS_SEED").ok().and_then(|seed| seed.parse().ok()) {
+        live(seed);
+        return;
+    }
+
     let passes: Option<usize> = seeds.clone().map(live).sum();
     assert!(
         passes.is_none_or(|passes| passes >= seeds.count()),
@@ -338,12 +358,12 @@ fn live_all(seeds: RangeInclusive<u64>) {
 /// VER-1
 #[test]
 fn what_verify_passes_survives_any_one_device() {
-    live_all(1..=3);
+    live_all(1..=8);
 }
 
 /// VER-1
 #[test]
 #[ignore = "takes minutes; run by `make long`"]
 fn what_verify_passes_survives_in_many_households() {
-    live_all(4..=40);
+    live_all(9..=100);
 }
