@@ -44,7 +44,8 @@ pub async fn warn_if_dependent(
     let warning = match independence {
         Independence::Independent => return Ok(independence),
         Independence::Unknown => format!(
-            "! cannot tell if {place} is on the same disk as the library, so it counts as no copy; add `--remote` if it is on other hardware"
+            "! cannot tell if {place} is on the same disk as the library, so it counts as no copy; \
+             add `--remote` if it is on other hardware"
         ),
         Independence::SharedDevice => {
             format!(

@@ -226,9 +226,12 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
             app.query(v1::VideoRef { video, dry_run: true, with_related: false }, call).await?;
         let size = human::bytes(&app.style, planned.logical_bytes);
         let named = format!("{} ({}, {size})", sanitize(&planned.title), short_id(&planned.id));
-        let may_remain = planned.reclaim.as_ref().is_some_and(|reclaim| reclaim.may_remain_in_backup);
+        let may_remain =
+            planned.reclaim.as_ref().is_some_and(|reclaim| reclaim.may_remain_in_backup);
         let backups = match (planned.is_backed_up, planned.backups.is_empty()) {
-            (false, _) if may_remain => "no backup is known to have it, but a copy may remain in one that is missing or damaged".to_owned(),
+            (false, _) if may_remain => "no backup is known to have it, but a copy may remain \
+                in one that is missing or damaged"
+                .to_owned(),
             (false, _) => "no backup is known to have it".to_owned(),
             (true, true) => "it stays in a backup until that is pruned".to_owned(),
             (true, false) => format!("it stays in {} until pruned", planned.backups_in_words()),

@@ -82,8 +82,8 @@ impl Medium {
         self.key().map_or(hash, |key| key.pseudonym(hash))
     }
 
-    /// Fetches what is now at a path of an [unlisted](super::place::BackupPlace::open_unlisted) backup, so that it is not read from a cache.
-    /// For a folder of a bucket, that is its first file.
+    /// Fetches what is now at a path of an [unlisted](super::place::BackupPlace::open_unlisted) backup,
+    /// so that it is not read from a cache. For a folder of a bucket, that is its first file.
     pub(crate) async fn refresh(&self, path: &Path) -> Result<(), Failure> {
         match self.bucket() {
             Some(bucket) => bucket.load(&bucket.key_of(path), 1).await,

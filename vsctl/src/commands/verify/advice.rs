@@ -136,7 +136,8 @@ fn explain(backup: &v1::LocatedBackup, evidence: &Evidence) -> Option<String> {
             "does not count: it is in memory".to_owned()
         }
         Evidence::DependsOnLibrary(Independence::Unknown) => format!(
-            "does not count: it may be on a disk of the library; if it is on other hardware, repeat `vsctl backup {}` with `--remote`",
+            "does not count: it may be on a disk of the library; if it is on other hardware, \
+             repeat `vsctl backup {}` with `--remote`",
             if backup.is_scheduled { "schedule" } else { "create" }
         ),
         Evidence::DependsOnBackup => {
