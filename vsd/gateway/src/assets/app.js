@@ -10,6 +10,7 @@ import {
   offerWayBack,
   submitOnce,
 } from './conveniences.js';
+import { trashInPlace } from './copies.js';
 import { IS_EMBEDDED } from './dom.js';
 import { keepWithoutLeaving } from './keep.js';
 import { awaitApproval, keepLive, reloadSoon } from './live.js';
@@ -20,6 +21,7 @@ import { joinShareSheet } from './upload/share-sheet.js';
 document.querySelectorAll('.menu').forEach(closeWhenLeft);
 document.querySelectorAll('#selection').forEach(countSelected);
 document.querySelectorAll('.share-link, .embed-code').forEach(offerCopy);
+document.querySelectorAll('.copies').forEach(trashInPlace);
 document.querySelectorAll('img').forEach(hideIfBroken);
 document.querySelectorAll('#live').forEach(keepLive);
 document.querySelectorAll('[data-reload]').forEach(reloadSoon);

@@ -2,7 +2,7 @@
 
 use axum::{
     extract::State,
-    response::{IntoResponse, Redirect},
+    response::{IntoResponse, Redirect, Response},
 };
 use maud::{Markup, html};
 use vs_core::{
@@ -43,8 +43,8 @@ pub(crate) async fn page(
         (progress(&found))
         @if found.total > 0 {
             p.muted {
-                (counted(found.total, "recording")) " with copies. Deleting all but the best of each frees "
-                (human_bytes(found.freed_bytes)) ". Only the pictures were compared."
+                (counted(found.total, "recording")) " with copies, which take "
+                (human_bytes(found.freed_bytes)) ". A copy in another file may have other audio and tags."
             }
         } @else if found.pending == 0 {
             .empty { p { "No duplicates." } }
@@ -101,12 +101,40 @@ fn card(call: &Call, copy: &v1::Duplicate, back: &str) -> Markup {
             @if !copy.only_here.is_empty() { p dir="auto" { "Only here: " (copy.only_here.join(", ")) } }
             @if may_change {
                 form method="post" action="/selection" {
-                    input type="hidden" name="video" value=(video.id);
-                    input type="hidden" name="back" value=(back);
+                    (choice(&video.id, back))
                     button name="action" value="trash" { "Trash" span.unseen { " " (video.title) } }
+                    p role="status" {}
+                    button name="action" value="restore" hidden {
+                        "Undo" span.unseen { " for " (video.title) }
+                    }
                 }
             }
         }
+    }
+}
+
+/// Confirms Trash for a browser without scripts. Reloading the list would put another video's
+/// button under the pointer.
+pub(super) fn confirm_trashed(call: &Call, video: &v1::Video, back: &str) -> Response {
+    let content = html! {
+        p role="status" dir="auto" { "“" (video.title) "” is in the trash. No other video was changed." }
+        form method="post" action="/selection" {
+            (choice(&video.id, back))
+            .row {
+                a.button.primary href=(back) { "Back to Duplicates" }
+                button name="action" value="restore" { "Undo" }
+            }
+        }
+    };
+    Frame::titled("Moved to the trash").narrow(call, content)
+}
+
+/// The fields that choose one video without its relatives, which may include the best copy.
+fn choice(video: &str, back: &str) -> Markup {
+    html! {
+        input type="hidden" name="video" value=(video);
+        input type="hidden" name="with_related" value="false";
+        input type="hidden" name="back" value=(back);
     }
 }
 
@@ -115,8 +143,8 @@ fn relation_in_words(copy: &v1::Duplicate) -> String {
         Relation::Best => "Best copy".to_owned(),
         Relation::Identical => "The same file".to_owned(),
         Relation::Remuxed => "The same frames in another file".to_owned(),
-        Relation::Encoded => "Encoded again".to_owned(),
-        Relation::Scaled => "Scaled".to_owned(),
+        Relation::Encoded => "Re-encoded: the pictures may differ".to_owned(),
+        Relation::Scaled => "Scaled: the pictures may differ".to_owned(),
         Relation::Cut => format!("A part, from {}", format_length(copy.start_ms)),
     }
 }

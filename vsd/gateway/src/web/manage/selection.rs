@@ -21,7 +21,7 @@ use vsd_base::{
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
 use vsd_library::videos::change::{Change, Edit};
 
-use super::{dates, edit::own_video, exposures, playlists, share};
+use super::{dates, duplicates, edit::own_video, exposures, playlists, share};
 use crate::{
     state::{Gateway, Shared},
     videos::ListParams,
@@ -245,6 +245,12 @@ async fn check_one(
 
 async fn change(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply {
     if selection.action == Action::Trash
+        && selection.back.starts_with(DUPLICATES_PAGE)
+        && let [id] = selection.video.as_slice()
+    {
+        return trash_copy(gateway, call, id, &selection.back).await;
+    }
+    if selection.action == Action::Trash
         && let Some(question) =
             ask_about_related(gateway, call, selection, "Move to the trash", None).await?
     {
@@ -267,11 +273,8 @@ async fn change(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply 
         }
 
         (Action::Tag, Some(tags)) => (adding(tags), back),
-        (Action::Trash, _) => {
-            // Other lists may be gone with their last video, and the trash has the way back.
-            let next_page = if back.starts_with(DUPLICATES_PAGE) { back } else { TRASH_PAGE };
-            (Change::trash(selection.with_related == Some(true)), next_page)
-        }
+        // A list may be gone with its last video, and the trash has the way back.
+        (Action::Trash, _) => (Change::trash(selection.with_related == Some(true)), TRASH_PAGE),
         (Action::Restore, _) => (Change::restore(selection.with_related != Some(false)), back),
         (Action::Purge, _) => (Change::Purge, back),
         (Action::Watched | Action::Unwatched | Action::Playlist | Action::Empty, _) => {
@@ -294,6 +297,14 @@ async fn change(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply 
         .await;
     }
     Ok(Redirect::to(next_page).into_response())
+}
+
+/// Trashes one video of the Duplicates page. Its copies are meant to stay, so nothing offers to
+/// trash them too.
+async fn trash_copy(gateway: &Gateway, call: &Call, id: &str, back: &str) -> Reply {
+    call.audit(format!("trash {id}"));
+    let video = gateway.library().change(call, id, Change::Trash, false).await?;
+    Ok(duplicates::confirm_trashed(call, &video, back))
 }
 
 fn adding(tags: &str) -> Change {

@@ -27,6 +27,7 @@ const ASSETS: &[(&str, &[u8])] = assets![
     "app.js",
     "dom.js",
     "conveniences.js",
+    "copies.js",
     "keep.js",
     "live.js",
     "suggestions.js",
