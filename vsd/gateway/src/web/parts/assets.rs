@@ -71,6 +71,7 @@ const ASSETS: &[(&str, &[u8])] = assets![
     "upload/share-worker.js",
     "upload/transfer.js",
     "upload/turns.js",
+    "upload/unstored.js",
     "upload/wake-lock.js",
     "vendor/hls.min.js",
     "vendor/hls.LICENSE",
