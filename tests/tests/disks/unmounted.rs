@@ -66,8 +66,8 @@ fn an_unmounted_disk_is_no_copy_until_it_is_mounted_again() {
     shell(root.path(), "mkdir a/chunks b/chunks");
 
     let dirs = format!("storage.dirs={},{}", at("a/chunks").display(), at("b/chunks").display());
-    let node = Node::start(&[&dirs, "storage.copies=2"]);
-    let tools = node.tools();
+    let mut node = Node::start(&[&dirs, "storage.copies=2"]);
+    let tools = &node.tools().clone();
     let [first, second] = [1, 2].map(|number| numbered(Clip::Tiny, number, tools.home()));
     must(tools, "scrub pause");
     tools.try_upload(&first, &[]).ok();
@@ -91,8 +91,13 @@ fn an_unmounted_disk_is_no_copy_until_it_is_mounted_again() {
     vsctl(tools, &verify(&first)).exits_nonzero();
     assert_screens_agree(&node);
 
-    // Another directory at the same path is opened like a disk that has returned.
+    // A directory that appears without a mount may still be being copied, so only a restart opens it.
     shell(root.path(), "mv b/saved b/chunks");
+    vsctl(tools, &verify(&first)).exits_nonzero();
+    assert_screens_agree(&node);
+
+    node.kill();
+    node.restart();
     await_status(tools, ANY_DISK);
     poll_slowly("both copies", || (vsctl(tools, &verify(&first)).code == 0).then_some(()));
 }

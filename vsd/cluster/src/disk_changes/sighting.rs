@@ -27,13 +27,15 @@ pub(super) fn look(dirs: &DirSet) -> BTreeMap<PathBuf, Sighting> {
     unusable.chain(returned).filter_map(|path| Some((path.to_owned(), sight(path)?))).collect()
 }
 
-/// Whether an open directory was unmounted or removed, and another chunk directory is at its path now.
-/// If the very same directory returns, it is no longer gone, and need not be opened again.
+/// Whether the disk of an open directory was unmounted, and a chunk directory is at its path again.
+///
+/// Only a mount counts, because it is atomic. A directory that appears on the same device may still be being copied, and the
+/// copy would overwrite the files that the node creates in it.
 pub(super) fn has_returned(dir: &Directory) -> bool {
     dir.is_gone()
         && !matches!(dir.stats().read_only_reason, Some(ReadOnlyReason::FailedFsync(_)))
         && dir.path().join(IDENTITY).exists()
-        && !dir.probe_presence()
+        && sight(dir.path()).is_some_and(|seen| Some(seen.device) != dir.device())
 }
 
 fn sight(path: &Path) -> Option<Sighting> {
