@@ -127,7 +127,7 @@ fn a_larger_file_alone_is_not_the_best() {
     let tools = node.tools();
     let original = record(tools, "Party.mp4", 1);
     let larger = make(tools, "Converted.mp4", &["-i", &original, "-crf", "10"]);
-    let size = |path: &Path| fs::metadata(path).unwrap().len();
+    let size = |path: &Path| fs::metadata(path).expect("it is written").len();
     assert!(size(&larger) > size(Path::new(&original)));
     upload(tools, &[]);
 
@@ -162,8 +162,9 @@ fn purging_all_that_is_offered_for_deletion_loses_nothing() {
     must(tools, "verify videos --copies 1");
     must(tools, "download --folder Trip --to back --as-uploaded");
     let returned = files_below(&tools.home().join("back"));
-    let returned = Vec::from_iter(returned.iter().map(|path| fs::read(path).unwrap()));
-    assert!(returned.contains(&fs::read(&original).unwrap()));
+    let returned =
+        Vec::from_iter(returned.iter().map(|path| fs::read(path).expect("it is readable")));
+    assert!(returned.contains(&fs::read(&original).expect("it is written")));
     assert!(returned.contains(&b"Day one".to_vec()));
 }
 

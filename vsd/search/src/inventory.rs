@@ -241,15 +241,19 @@ impl Inventory {
 
 /// Lists the tracks that were uploaded or added, with the original. The others can be made again.
 fn own_tracks(asset: &AssetRecord) -> impl Iterator<Item = &Track> {
-    asset.tracks.iter().filter(|track| track.kind != TrackKind::Hidden && !is_derived(track))
+    asset
+        .tracks
+        .iter()
+        .filter(|track| track.kind != TrackKind::Hidden && !can_be_remade(track, asset))
 }
 
 fn is_same_track(a: &Track, b: &Track) -> bool {
     a.kind == b.kind && a.sha256 == b.sha256 && a.language == b.language && a.details == b.details
 }
 
-fn is_derived(track: &Track) -> bool {
-    track.is_screen_text() || Rendition::from_name(&track.name).is_some()
+/// An AAC rendition whose source was removed is the only copy of that audio.
+fn can_be_remade(track: &Track, asset: &AssetRecord) -> bool {
+    track.is_screen_text() || Rendition::can_be_remade(track, &asset.tracks)
 }
 
 fn extras_among(tracks: &[&Track]) -> Vec<(Extra, String)> {
