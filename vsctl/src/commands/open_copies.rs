@@ -19,16 +19,7 @@ pub(super) async fn offer_to_trash(
     heading: &str,
     app: &App,
 ) -> Result<(), Failure> {
-    if app.dry_run {
-        return Ok(());
-    }
-
-    // Two of the videos may have the same copy.
-    let mut copies = BTreeMap::new();
-    for video in trashed {
-        copies.extend(list(video, app).await?.into_iter().map(|copy| (copy.id.clone(), copy)));
-    }
-
+    let copies = copies_of(trashed, app).await?;
     if !copies.is_empty() {
         app.ui.message(&format!("! {heading}:"));
     }
@@ -48,6 +39,29 @@ pub(super) async fn offer_to_trash(
         }
     }
     Ok(())
+}
+
+/// Names the open copies of these videos without advising their removal. When the ids were piped from `vsctl duplicates -q`,
+/// these are the last copies.
+pub(super) async fn name_remaining(trashed: &[String], app: &App) -> Result<(), Failure> {
+    for copy in copies_of(trashed, app).await?.values() {
+        app.ui.message(&format!("still in the library: {}", sanitize(&copy.what)));
+    }
+    Ok(())
+}
+
+/// Returns the open copies of trashed videos by their ids, since two of the videos may have the same copy.
+async fn copies_of(
+    trashed: &[String],
+    app: &App,
+) -> Result<BTreeMap<String, v1::Exposure>, Failure> {
+    let mut copies = BTreeMap::new();
+    if !app.dry_run {
+        for video in trashed {
+            copies.extend(list(video, app).await?.into_iter().map(|copy| (copy.id.clone(), copy)));
+        }
+    }
+    Ok(copies)
 }
 
 /// Names the more open copies of a private video, with the command that makes each private.

@@ -201,7 +201,11 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
     .await;
 
     // This comes last, since a copy may be among the named videos.
-    open_copies::offer_to_trash(&trashed, "others can still watch it", app).await?;
+    if args.ids.iter().any(|id| id == "-") {
+        open_copies::name_remaining(&trashed, app).await?;
+    } else {
+        open_copies::offer_to_trash(&trashed, "others can still watch it", app).await?;
+    }
     exit
 }
 
