@@ -73,7 +73,17 @@ function save(batches) {
   /** @param {Batch} batch */
   const size = (batch) => Object.keys(batch.files).length;
   const kept = batches.filter((batch) => size(batch) > 0);
-  while (kept.reduce((files, batch) => files + size(batch), 0) > FILES_MAX) kept.shift();
+  let excess = kept.reduce((files, batch) => files + size(batch), 0) - FILES_MAX;
+
+  // The photos that a card leaves out must not displace a clip that has failed, or its settings.
+  for (const { files } of kept) {
+    const skipped = Object.keys(files).filter((key) => isSkipped(files[key]));
+    for (const key of skipped.slice(0, Math.max(excess, 0))) {
+      delete files[key];
+      excess -= 1;
+    }
+  }
+  while (excess > 0) excess -= kept.splice(0, 1).reduce((files, batch) => files + size(batch), 0);
 
   changes.clear();
   localStorage.setItem(STORAGE_KEY, JSON.stringify(kept));
@@ -112,7 +122,13 @@ export function rememberBatch(batch) {
   const earlier = load();
   for (const [key, state] of Object.entries(batch.files)) {
     if (state === 'waiting') queued.add(key);
-    for (const { files } of earlier) delete files[key];
+
+    // A file that could not be opened was remembered without its size and date.
+    const keyWhenUnreadable = key.replace(/\/\d+\/\d+\//, '/0/0/');
+    for (const { files } of earlier) {
+      delete files[key];
+      delete files[keyWhenUnreadable];
+    }
   }
   save([...earlier, batch]);
 }
