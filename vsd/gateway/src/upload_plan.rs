@@ -47,7 +47,7 @@ pub(crate) struct FilePlan {
     videos: Vec<VideoFiles>,
     /// The files to keep beside the videos, with `POST /upload/packs`.
     groups: Vec<KeptGroup>,
-    /// The files that are not to be uploaded. Of the hidden files, it has only the videos.
+    /// The files that are not to be uploaded. Hidden files are listed only if they are videos.
     left_out: Vec<usize>,
     /// The chosen folders that are exports of Google Takeout or V-Stack. Their JSON says who may see their videos, so those
     /// are left out, and need `vsctl upload -r`. An empty name stands for the files outside any folder.

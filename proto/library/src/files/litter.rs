@@ -7,7 +7,7 @@ pub const PREVIEW_FOLDERS: [&str; 5] =
     ["@eadir", "@__thumb", ".@__thumb", ".appledouble", ".thumbnails"];
 
 /// The trash cans, snapshots and indexes that systems put at the top of a volume, a share or an archive, in lower case.
-pub const VOLUME_FOLDERS: [&str; 12] = [
+pub const VOLUME_FOLDERS: [&str; 11] = [
     "#recycle",
     "#snapshot",
     "$recycle.bin",
@@ -18,9 +18,11 @@ pub const VOLUME_FOLDERS: [&str; 12] = [
     "@recently-snapshot",
     "@recycle",
     "__macosx",
-    "lost+found",
     "system volume information",
 ];
+
+/// A repair of the file system puts a person's files into this folder, so it is litter only while it is empty.
+pub const RECOVERED_FOLDER: &str = "lost+found";
 
 /// The trash can of Windows XP. Only this spelling counts, because a person may call a folder `Recycler`.
 const WINDOWS_XP_TRASH: &str = "RECYCLER";
@@ -51,6 +53,7 @@ impl SystemPlace {
         }
 
         let is_of_volume = VOLUME_FOLDERS.contains(&name.as_str())
+            || name == RECOVERED_FOLDER
             || name.starts_with(LINUX_TRASH_PREFIX)
             || folder.ends_with(WINDOWS_XP_TRASH);
         is_of_volume.then_some(Self::Top)

@@ -11,7 +11,7 @@ use std::{
 
 use vs_library::files::{
     kinds::lowercase_extension,
-    litter::{SystemPlace, is_litter_name},
+    litter::{RECOVERED_FOLDER, SystemPlace, is_litter_name},
     sent::is_finder_metadata,
 };
 
@@ -22,8 +22,7 @@ const HEAD_BYTES: u64 = 8;
 
 /// Whether a folder below `root` has only what a system has left.
 pub(super) fn is_litter_folder(folder: &Path, root: &Path) -> bool {
-    // A repair of the file system puts the user's files there.
-    if folder.ends_with("lost+found") {
+    if folder.ends_with(RECOVERED_FOLDER) {
         return entries(folder).is_empty();
     }
 

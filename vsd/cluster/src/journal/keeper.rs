@@ -198,7 +198,7 @@ impl KeeperTask {
         }
     }
 
-    /// Has the next round write the journal if a directory has failed or returned. Otherwise the
+    /// Schedules a write of the journal if a directory has failed or returned. Otherwise the
     /// journal would have only one current copy until the next change of the metadata.
     fn follow_writability(&mut self) {
         let writable: Vec<_> = self.holders.iter().map(Holder::takes_writes).collect();
