@@ -12,7 +12,9 @@ use vs_core::text::fold;
 
 use super::{
     cards,
-    kinds::{SkippedKind, is_hidden},
+    kinds::{
+        SkippedKind, has_companion_extension, is_hidden, is_media_extension, lowercase_extension,
+    },
     litter::is_litter_name,
 };
 use crate::kept::PACK_VIDEOS_MAX;
@@ -102,6 +104,24 @@ impl<'a> Owners<'a> {
         &[]
     }
 
+    /// Whether a file is of a kind that goes along with its video although `--all-files` was not given. A document is not, even
+    /// if it is named after the video, as `Anna-passport.pdf` is after `Anna.mp4`.
+    #[must_use]
+    pub fn is_known_companion(&self, file: &'a Path) -> bool {
+        has_companion_extension(file)
+            || (cards::is_in_proxy_folder(file) && is_media_extension(&lowercase_extension(file)))
+            || self.card_with(file).is_some()
+            || self.is_xml_of_clip(file)
+    }
+
+    /// Any program may write XML, so only the names that cameras and editors give it count: `take.xml`, or `C0001M01.XML`.
+    fn is_xml_of_clip(&self, file: &'a Path) -> bool {
+        let stem = folded_stem(file);
+        lowercase_extension(file) == "xml"
+            && (!cards::clip_stems(&stem).is_empty()
+                || self.beside.contains_key(&(folder_of(file), stem)))
+    }
+
     /// Returns the card whose structure a file belongs to, if that has videos.
     fn card_with(&self, file: &'a Path) -> Option<&'a Path> {
         file.ancestors().find(|card| {
@@ -131,7 +151,8 @@ impl Grouping {
     }
 }
 
-/// Whether a companion is kept only if all files are asked for. yt-dlp writes its cookies into this one.
+/// Whether a file that a video takes its details from is kept only if all files are asked for. yt-dlp writes its cookies into
+/// this one.
 #[must_use]
 pub fn may_hold_secrets(file: &Path) -> bool {
     file.to_string_lossy().to_ascii_lowercase().ends_with(".info.json")
@@ -189,6 +210,21 @@ mod tests {
                 ("b/Heat.srt", &[]),
             ],
         );
+    }
+
+    #[test]
+    fn only_known_kinds_of_files_are_companions_by_default() {
+        let owners = Owners::new(numbered(&["a/Anna.mp4", "c/PRIVATE/M4ROOT/CLIP/C0001.MP4"]));
+        let known = "a/Anna.en.srt a/Anna.JPG a/Anna.wav a/Anna.nfo a/Anna.xml a/Anna.prproj a/Proxy/Anna.mov \
+                     c/PRIVATE/M4ROOT/STATUS.BIN";
+        let private = "a/Anna-passport.pdf a/Anna_notes.docx a/Anna.kdbx a/Anna.img a/Anna-taxes.xml a/Anna.info.json a/Anna";
+
+        for file in known.split(' ') {
+            assert!(owners.is_known_companion(Path::new(file)), "{file}");
+        }
+        for file in private.split(' ') {
+            assert!(!owners.is_known_companion(Path::new(file)), "{file}");
+        }
     }
 
     #[test]

@@ -135,3 +135,40 @@ pub fn is_text_subtitles(path: &Path) -> bool {
 
 /// Other programs use this extension too. `vsctl` tells such files by their content.
 pub(super) const CAMCORDER_EXTENSION: &str = "mod";
+
+/// The formats of subtitles and audio that an upload keeps, but makes no tracks of.
+const OTHER_SUBTITLE_EXTENSIONS: &str = "dfxp lrc mcc sami sbv scc smi stl ttml";
+const OTHER_AUDIO_EXTENSIONS: &str = "aif aiff bwf dts";
+/// NFO files, cue sheets, Roku's previews, and what yt-dlp saves of a description.
+const DETAILS_EXTENSIONS: &str = "bif cue description nfo";
+/// The files that cameras and dashcams write beside a clip.
+const CAMERA_EXTENSIONS: &str =
+    "3gf aae bim cif cpi gcsv gps gpx insp mhl modd moff moi nmea pgi ppn rmd scr sidecar xmp";
+/// The projects, cut lists, colour settings and waveforms of editing programs.
+const EDITOR_EXTENSIONS: &str = "aaf aep ale cdl cfa cube drp drt edl fcpxml gyroflow kdenlive llc mlt osp otio pek pkf prproj sfk veg xges";
+
+/// Whether the extension is that of subtitles in any format.
+#[must_use]
+pub fn is_any_subtitles(path: &Path) -> bool {
+    has_extension_among(path, &[SUBTITLE_EXTENSIONS, OTHER_SUBTITLE_EXTENSIONS])
+}
+
+#[must_use]
+pub fn is_picture_or_audio(path: &Path) -> bool {
+    has_extension_among(path, &[PICTURE_EXTENSIONS, AUDIO_EXTENSIONS, OTHER_AUDIO_EXTENSIONS])
+}
+
+/// Whether the extension is that of subtitles, a picture, audio, an NFO file, or a file of a camera or an editing program.
+pub(super) fn has_companion_extension(path: &Path) -> bool {
+    is_any_subtitles(path)
+        || is_picture_or_audio(path)
+        || has_extension_among(
+            path,
+            &[DETAILS_EXTENSIONS, PREVIEW_EXTENSIONS, CAMERA_EXTENSIONS, EDITOR_EXTENSIONS],
+        )
+}
+
+fn has_extension_among(path: &Path, lists: &[&str]) -> bool {
+    let extension = lowercase_extension(path);
+    lists.iter().flat_map(|list| list.split(' ')).any(|known| known == extension)
+}

@@ -13,12 +13,12 @@ use vs_core::{limit::SIDECARS_MAX, natural::NaturalKey, text::fold};
 
 use super::{
     companions::{self, FOLDER_POSTER_VIDEOS_MAX, Listing},
-    groups::{FileGroup, Grouping, Owners, may_hold_secrets},
+    groups::{FileGroup, Grouping, Owners},
     kinds::{
         CAMCORDER_EXTENSION, EXPORTED_JSON_ENDING, SkippedKind, is_hidden, is_media_extension,
         lowercase_extension,
     },
-    litter::{SystemPlace, is_litter_name},
+    litter::{RECOVERED_FOLDER, SystemPlace, is_litter_name},
     takeout::{distinctive_json_names, has_takeout_keys, is_takeout_name},
 };
 
@@ -98,6 +98,7 @@ impl ListedFile {
     fn is_in_system_folder(&self, folders_with_video: &BTreeSet<&Path>) -> bool {
         self.subfolders().any(|folder| match SystemPlace::of(folder) {
             Some(SystemPlace::Anywhere) => true,
+            Some(SystemPlace::Top) if folder.ends_with(RECOVERED_FOLDER) => false,
             Some(SystemPlace::Top) => {
                 folder.parent() == Some(self.chosen_folder())
                     || !folders_with_video.contains(folder)
@@ -214,7 +215,7 @@ impl UploadPlan {
             let videos = BTreeSet::from_iter(
                 owners.of(path).iter().chain(users.get(&at).into_iter().flatten()).copied(),
             );
-            let is_kept = all_files || (!videos.is_empty() && !may_hold_secrets(path));
+            let is_kept = all_files || (!videos.is_empty() && owners.is_known_companion(path));
 
             if is_kept && !self.exports.contains_key(files[at].chosen_folder()) {
                 grouping.add(at, path, &Vec::from_iter(videos));

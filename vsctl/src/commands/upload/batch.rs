@@ -225,7 +225,7 @@ impl Batch {
         Box::pin(self.finish(result, total, app)).await
     }
 
-    /// Whether the files after this failure are left. An unreadable file fails alone, because the rest of a failing card is
+    /// Whether this failure ends the batch. An unreadable file fails alone, because the rest of a failing card is
     /// worth saving at once.
     fn stops_after(&self, failure: &Failure) -> bool {
         !self.continue_on_error && ReadFault::of(failure).is_none()
@@ -270,15 +270,18 @@ impl Batch {
         }
 
         // A proxy may be all that is left of an unreadable clip, so its companions are kept too.
+        let mut plan = self.kept.clone();
         if self.has_folder() {
-            let inputs = result.unreadable.iter().map(|(input, _)| input.clone());
-            result.recipients.extend(inputs.map(|input| (input, Recipient::Folder)));
+            for (input, _) in &result.unreadable {
+                result.recipients.insert(input.clone(), Recipient::Folder);
+                plan.keep_parts_of(input);
+            }
         }
 
         // After a failure of the library, each pack would wait for the same failure.
         if !result.is_worth_resuming || result.done > 0 {
             let reporter = app.ui.progress_reporter();
-            result.kept = self.keep_files(&result.recipients, &reporter, app).await;
+            result.kept = self.keep_files(&plan, &result.recipients, &reporter, app).await;
         }
 
         if is_written_at_the_end(app) {
@@ -290,6 +293,9 @@ impl Batch {
         }
         if total != 1 || !self.skipped.is_empty() || Self::other_files_text(&result).is_some() {
             app.ui.message(&self.summary(&result, total));
+        }
+        if total == 1 && !self.has_folder() {
+            kept::print_companions(&result.kept, app);
         }
         if self.exports.is_empty() {
             self.skipped.names().iter().for_each(|line| app.ui.message(line));
@@ -326,13 +332,13 @@ impl Batch {
 
     async fn keep_files(
         &self,
+        plan: &KeepPlan,
         recipients: &HashMap<PathBuf, Recipient>,
         reporter: &ProgressReporter,
         app: &App,
     ) -> KeepReport {
         let transfer = &self.transfer;
-        let mut report =
-            Keeper { recipients, transfer, reporter, context: app }.keep(&self.kept).await;
+        let mut report = Keeper { recipients, transfer, reporter, context: app }.keep(plan).await;
 
         self.exported_packs.upload(recipients, transfer, reporter, app, &mut report).await;
         report

@@ -29,6 +29,13 @@ pub(super) fn count_text(report: &KeepReport, counts: impl Fn(&Path) -> bool) ->
     }
 }
 
+/// Names each companion, so that nothing goes along with a single video unnoticed.
+pub(super) fn print_companions(report: &KeepReport, app: &App) {
+    for path in report.added.union(&report.known) {
+        app.ui.message(&sanitize(&format!("  kept with it: {}", path.display())));
+    }
+}
+
 pub(super) fn print_problems(report: &KeepReport, app: &App) {
     for path in &report.changed {
         let path = path.display();

@@ -20,7 +20,7 @@ use vs_library::{
 use super::{discs::dvd::Dvd, entries::entries, selection::FolderOptions, skipped::SkippedFiles};
 
 /// What an upload keeps beside the bytes of its videos.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct KeepPlan {
     /// The videos whose paths are noted. One that was named by itself and has no companions needs none.
     pub videos: Vec<PlannedVideo>,
@@ -258,8 +258,9 @@ impl Inventory {
             let mut videos = BTreeSet::from_iter(by_path.iter().chain(linked).copied());
             videos.retain(|video| *video < self.videos.len());
 
-            let is_companion =
-                !videos.is_empty() && (options.all_files || !may_hold_secrets(&file.path));
+            let is_used = self.links.contains_key(&file.path) && !may_hold_secrets(&file.path);
+            let is_known = is_used || owners.is_known_companion(absolute);
+            let is_companion = !videos.is_empty() && (options.all_files || is_known);
             let is_selected = matches!(selection, Selection::Selected | Selection::EmptyFolder);
 
             if is_companion || (is_selected && options.all_files) {
@@ -337,6 +338,18 @@ impl Inventory {
 }
 
 impl KeepPlan {
+    /// Adds the parts of a DVD's title as files of their folder. One unreadable part fails the title, but not the other parts.
+    pub fn keep_parts_of(&mut self, title: &Path) {
+        let video = self.videos.iter().find(|video| video.input == title);
+        if let Some(Origin::Joined(parts)) = video.map(|video| &video.origin) {
+            self.groups.push(PlannedGroup {
+                videos: Vec::new(),
+                has_previews: false,
+                files: parts.clone(),
+            });
+        }
+    }
+
     /// Returns each kept file once, without empty folders.
     pub fn files(&self) -> BTreeSet<&Path> {
         let all = self.groups.iter().flat_map(|group| &group.files).map(|file| file.path.as_path());
