@@ -97,7 +97,7 @@ scenario('a camera goes live from the page, which says so where browsers need HT
     await page.getByLabel('Stream key').waitFor({ state: 'hidden' });
     await page.locator('#camera').waitFor();
     await page.getByRole('button', { name: 'Take a break' }).click();
-    await page.getByText('until you resume streaming').waitFor();
+    await page.getByText('until you end the break').waitFor();
     assert(await page.locator('video').isHidden());
 
     await page.addInitScript(() => Object.assign(window.RTCRtpSender, { getCapabilities: () => ({ codecs: [{ mimeType: 'video/VP8' }] }) }));

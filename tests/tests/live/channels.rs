@@ -47,6 +47,11 @@ fn one_key_and_one_link_serve_lesson_after_lesson_and_come_back_from_a_backup() 
         as_guest(&format!("/videos/{first}/messages?viewer=7")).json()["stream"]["on_break"],
         true
     );
+
+    // An encoder that connects during the break is neither shown nor recorded.
+    send(rtmp_url, AS_IT_IS).ok();
+    assert_eq!(shown(&ana, &format!("show {first}"))["on_break"], true);
+    must(&ana, "live resume Maths");
     assert_eq!(teach(&ana, rtmp_url, 24_000), first);
     wait_for("the guest to count", || {
         as_guest(&format!("/videos/{first}/messages?viewer=7"));

@@ -10,12 +10,7 @@ use std::{
 };
 
 use tokio::sync::watch;
-use vs_core::{
-    error::Failure,
-    hash::Hash,
-    id::{Ballot, VideoId},
-    sync::lock,
-};
+use vs_core::{error::Failure, hash::Hash, id::VideoId, sync::lock};
 use vsd_base::system::wall_ms;
 use vsd_core_media::frames::Input;
 use vsd_core_state::{
@@ -42,7 +37,6 @@ pub(crate) struct Publication {
     /// The stream's key when the publisher was admitted.
     key: Hash,
     caller: Option<Caller>,
-    first_ballot: Ballot,
     /// `None` during a break.
     take: watch::Sender<Option<Arc<OpenTake>>>,
     received: Mutex<Received>,
@@ -83,7 +77,6 @@ impl Publication {
             video: stream.video,
             key: stream.key,
             caller,
-            first_ballot: take.ballot,
             take: watch::Sender::new(Some(Arc::new(take))),
             received: Received { video: None, audio: None, last_frame_at: Instant::now() }.into(),
         })
@@ -120,18 +113,13 @@ impl Publication {
             let take = self.take.borrow().clone();
 
             let next = match (take, running_break) {
-                (Some(take), Some(called)) if !self.ends_break(&take, called, &stream) => None,
+                // This also holds for a new connection, because encoders reconnect by themselves after a network fault.
+                (Some(_), Some(_)) => None,
                 (None, None) => Some(Arc::new(Box::pin(self.resume(&stream)).await?)),
                 (unchanged, _) => return Ok(unchanged),
             };
             self.take.send_replace(next);
         }
-    }
-
-    /// Whether a take is that of a publisher who has connected during a break. Its first slice ends the break.
-    fn ends_break(&self, take: &OpenTake, called: Break, stream: &StreamRecord) -> bool {
-        let is_recorded = stream.running_take().is_some_and(|it| it.ballot == take.ballot);
-        take.ballot == self.first_ballot && !is_recorded && called.outlasts != Some(take.ballot)
     }
 
     fn running_break(&self, stream: &StreamRecord) -> Result<Option<Break>, Failure> {

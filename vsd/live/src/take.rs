@@ -43,7 +43,6 @@ const SILENCE_MAX: Duration = Duration::from_secs(15);
 /// A take that accepts media. After it is dropped, the rest is recorded in the background.
 #[derive(Debug)]
 pub(crate) struct OpenTake {
-    pub(crate) ballot: Ballot,
     pub(crate) ingest: Arc<IngestSession>,
     inputs: mpsc::Sender<Input>,
 }
@@ -70,7 +69,7 @@ impl OpenTake {
         let (inputs, queued) = mpsc::channel(QUEUED_INPUTS_MAX);
         let task = Receiver { hub: hub.clone(), recorder, caller, ingest: ingest.clone() };
         tokio::spawn(task.run(queued, writer));
-        Ok(Self { ballot, ingest, inputs })
+        Ok(Self { ingest, inputs })
     }
 
     pub(crate) async fn push(&self, input: Input) -> Result<(), Failure> {

@@ -56,7 +56,7 @@ Examples:
   vsctl live break Wedding --for 15m
 
 What is sent during a break is neither shown nor recorded. The break ends
-when its time is up, with `vsctl live resume`, or when a publisher reconnects.";
+only when its time is up, or with `vsctl live resume`.";
 
 /// Stream from OBS, ffmpeg or a browser into the library
 #[derive(Debug, Subcommand)]

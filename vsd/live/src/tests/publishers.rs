@@ -115,25 +115,23 @@ async fn a_new_key_or_the_end_shuts_out_a_publisher_that_waits_in_a_break() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_new_connection_ends_a_break_and_takes_the_place_of_one_that_waits() {
+async fn a_publisher_that_reconnects_during_a_break_waits_for_its_end() {
     let studio = Studio::new().await;
-    let waiting = send_into_break(&studio).await;
-    let new = studio.begin_take(WEDDING).await;
-    assert!(!studio.shown().await.on_break);
+    drop(send_into_break(&studio).await);
 
-    // A publisher that falls silent would give way.
-    let keep_sending = async {
-        loop {
-            send_frames(&new).await;
-            tokio::time::sleep(Duration::from_millis(200)).await;
-        }
-    };
-    tokio::select! {
-        () = keep_sending => {}
-        refused = waiting.push(Input::Audio(AudioFormat::Opus)) => {
-            assert_refused(refused, ErrorCode::Conflict, "publisher");
-        }
+    let reconnected = studio.connect(WEDDING).await.expect("it is admitted");
+    for input in take() {
+        reconnected.push(input).await.expect("it is dropped");
     }
+    studio.wait_until("the pause", |stream| stream.publisher.is_none()).await;
+    let shown = studio.shown().await;
+    assert_eq!((shown.on_break, shown.duration_ms, shown.trouble.as_str()), (true, TAKE_MS, ""));
+
+    studio.control(&studio.ana, StreamAction::Resume).await.expect("it is on a break");
+    send_frames(&reconnected).await;
+    drop(reconnected);
+    studio.wait_until("the pause", |stream| stream.publisher.is_none()).await;
+    assert_eq!(studio.shown().await.duration_ms, 2 * TAKE_MS);
 }
 
 /// Sends these as the first take, and returns the audio of the recording.

@@ -162,7 +162,7 @@ function whyUnable() {
 function describe({ state, reconnecting, on_break, viewers, trouble }) {
   if (state === 'ended') return 'The stream has ended.';
   if (on_break && onAir) return 'Viewers see a break notice.';
-  if (on_break) return 'The stream is paused until you resume streaming or end the break.';
+  if (on_break) return 'The stream is paused until you end the break.';
   if (state === 'live' && !reconnecting) return `Live, with ${counted(viewers, 'viewer')}.`;
   if (trouble) return `Not streaming: ${trouble}.`;
   if (onAir) return 'Connecting…';

@@ -71,6 +71,8 @@ impl ApplyContext<'_, '_> {
         stream.hashes = hashes;
         stream.last_active = self.now;
         stream.trouble = None;
+
+        // A node records no new take during a break. The logs of earlier builds have such takes, and must replay alike.
         stream.called_break.take_if(|called| {
             let is_back = slice.take.is_some() && called.outlasts != Some(slice.ballot);
             is_back || called.until <= self.now
