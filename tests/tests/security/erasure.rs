@@ -3,7 +3,7 @@
 use std::{fs, path::PathBuf};
 
 use vs_tests::{
-    Node, Timing, files_below,
+    Cluster, Node, Timing, files_below,
     line::{must, vsctl},
     wait::{poll_none_slowly, poll_slowly},
 };
@@ -76,4 +76,40 @@ fn no_file_keeps_the_words_of_a_purged_video_and_the_others_survive_a_restart() 
     await_found(&node, KEPT[3], &kept);
     assert!(vsctl(tools, &format!("chat ls {kept}")).ok().out().contains(KEPT[2]));
     must(tools, &format!("download {kept} --to back"));
+}
+
+#[test]
+fn a_node_that_has_joined_late_and_rebuilt_its_state_keeps_no_words_either() {
+    let mut cluster = Cluster::start_timed(1, Timing::Erasing, &[]);
+    cluster.tools(0).configure(&[("drop.delay", "1s")]);
+
+    // A round of erasure purges the log, so a node that joins afterwards is sent a snapshot.
+    let purged = upload_with(cluster.node(0), PURGED);
+    let earlier = upload_with(cluster.node(0), KEPT);
+    must(cluster.tools(0), &format!("purge {earlier} --yes"));
+    poll_none_slowly(|| files_with(cluster.node(0), KEPT));
+    let late = cluster.add();
+    await_found(cluster.node(late), PURGED[3], &purged);
+
+    // The node replaces a damaged state at its next start, and sets the old one aside.
+    cluster.kill(late);
+    let state = cluster.node(late).data_dir().join("meta/state");
+    for file in files_below(&state)
+        .iter()
+        .filter(|file| file.ends_with("CURRENT") && file.parent() != Some(&state))
+    {
+        fs::write(file, "damaged").expect("it is writable");
+    }
+    cluster.restart(late);
+    let present = files_with(cluster.node(late), PURGED);
+    assert!(present.iter().any(|(file, _)| file.starts_with(state.join("damaged"))), "{present:?}");
+
+    // A restart removes leftovers, so the snapshot is tested on a node that keeps running.
+    let later = cluster.add();
+    await_found(cluster.node(later), PURGED[3], &purged);
+
+    must(cluster.tools(0), &format!("purge {purged} --yes"));
+    for node in cluster.all() {
+        poll_none_slowly(|| files_with(cluster.node(node), PURGED));
+    }
 }

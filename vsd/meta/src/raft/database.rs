@@ -1,6 +1,7 @@
 //! Opens the two RocksDB databases, and checks them against each other.
 
 use std::{
+    collections::BTreeSet,
     fs::File,
     io::{self, ErrorKind},
     path::{Path, PathBuf},
@@ -170,13 +171,25 @@ pub(crate) fn open(path: &Path, options: &Options) -> Result<DB, OpenError> {
 }
 
 /// Rewrites all files of a database, so that none has a deleted or replaced value. Those that a reader may still see stay.
-pub(crate) fn rewrite(db: &DB) -> Result<(), rocksdb::Error> {
-    db.flush()?;
+pub(crate) fn rewrite(db: &DB) -> io::Result<()> {
+    let table_files = || {
+        let files = db.live_files().map_err(io::Error::other)?;
+        Ok::<_, io::Error>(BTreeSet::from_iter(files.into_iter().map(|file| file.name)))
+    };
+    db.flush().map_err(io::Error::other)?;
+    let before = table_files()?;
 
     let mut options = CompactOptions::default();
     options.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
     db.compact_range_opt(None::<&[u8]>, None::<&[u8]>, &options);
-    Ok(())
+
+    // RocksDB's C interface drops the status of a compaction, so only its effect shows whether it has worked.
+    match table_files()?.intersection(&before).next() {
+        Some(file) => {
+            Err(io::Error::other(format!("the compaction has left the table file {file}")))
+        }
+        None => Ok(()),
+    }
 }
 
 /// Opens a database for reading; no byte on the disk changes.

@@ -339,7 +339,7 @@ impl Generation {
     }
 
     /// Rewrites the files without deleted and replaced records. This blocks.
-    pub(crate) fn rewrite(&self) -> Result<(), rocksdb::Error> {
+    pub(crate) fn rewrite(&self) -> io::Result<()> {
         database::rewrite(&self.db)
     }
 

@@ -151,8 +151,8 @@ impl RaftLog {
     }
 
     /// Rewrites the log's files without the purged entries. This blocks.
-    pub(crate) fn rewrite(&self) -> Result<(), LogError> {
-        Ok(database::rewrite(&self.0.db)?)
+    pub(crate) fn rewrite(&self) -> io::Result<()> {
+        database::rewrite(&self.0.db)
     }
 
     /// The id of the last entry that was purged.

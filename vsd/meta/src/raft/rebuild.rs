@@ -20,8 +20,8 @@ use super::{
     types::LogId,
 };
 
-/// Where the damaged database is kept until the next one is damaged.
-const DAMAGED: &str = "damaged";
+/// Where the damaged database is kept until the next one is damaged, or until the next round of erasure.
+pub(super) const DAMAGED: &str = "damaged";
 
 /// Replaces a state that is damaged, or that ends before the log begins, by a snapshot or a new
 /// one. Raft then applies the log again. A damaged log is not handled here: opening it reports the

@@ -119,16 +119,12 @@ impl SnapshotStore {
         self.publish(PendingSnapshot(new), meta)
     }
 
-    /// An empty file for a snapshot to arrive in.
+    /// Returns an empty file for a snapshot to arrive in. It has no name, so it is gone once it is closed, and cannot keep the
+    /// words of videos that are purged later.
     pub(crate) fn create_incoming(&self) -> Result<File, SnapshotError> {
         let path = self.folder.join(RECEIVING);
-        File::options()
-            .read(true)
-            .write(true)
-            .create(true)
-            .truncate(true)
-            .open(&path)
-            .map_err(at(&path))
+        let file = File::options().read(true).write(true).create(true).truncate(true).open(&path);
+        file.and_then(|file| fs::remove_file(&path).map(|()| file)).map_err(at(&path))
     }
 
     /// Makes a durable copy of a received snapshot.

@@ -50,6 +50,7 @@ use super::{
         StateRead, generation_folder, open_generation, read_pointer, read_snapshot_meta,
         remove_dir_if_exists, remove_others, trace, write_pointer,
     },
+    rebuild::DAMAGED,
     snapshots::{SnapshotError, SnapshotStore},
     types::{LogEntry, LogId, Membership, Snapshot, SnapshotMeta, TypeConfig},
 };
@@ -160,6 +161,11 @@ impl StateStore {
             _ = applied.wait_for(|applied| *applied >= index) => Ok(()),
             _ = broken.wait_for(|broken| *broken) => Err(NotInstalled),
         }
+    }
+
+    /// Removes the damaged database that a rebuild has replaced, if there is one.
+    pub(crate) fn remove_damaged(&self) -> io::Result<()> {
+        remove_dir_if_exists(&self.0.root.join(DAMAGED))
     }
 
     /// Returns an empty file for a leader's snapshot to arrive in.

@@ -37,6 +37,7 @@ impl Meta {
             ));
         }
         block_in_place(|| generation.rewrite()).map_err(failed)?;
+        block_in_place(|| node.state.remove_damaged()).map_err(failed)?;
 
         // A snapshot has the files of the state. One of a later entry was surely made from the new ones.
         let applied = self.watch_applied();
