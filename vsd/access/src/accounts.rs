@@ -163,6 +163,7 @@ impl AccessService {
         let Some(holder) = call.caller.holder() else {
             return Err(Failure::new(ErrorCode::Unauthenticated, "not logged in"));
         };
+        call.caller.check_is_no_screen()?;
         let name = holder.account.name.clone();
         self.logins.passwords.verify(&self.meta, call, &name, request.current).await?;
 

@@ -136,6 +136,15 @@ impl Caller {
         self.holder().is_some_and(|holder| matches!(holder.token.grant, Grant::Screen { .. }))
     }
 
+    /// Refuses a shared TV, because anybody in the room can use it.
+    pub fn check_is_no_screen(&self) -> Result<(), Failure> {
+        if self.is_screen() {
+            return Err(Failure::new(ErrorCode::Denied, "this TV has watch-only access")
+                .hint("use a phone or a computer"));
+        }
+        Ok(())
+    }
+
     #[must_use]
     pub fn account(&self) -> Option<AccountId> {
         self.holder().map(|holder| holder.account.id)
@@ -228,10 +237,8 @@ impl Caller {
         let name = &account.name;
         let role = account.role;
         let needed = scope.lowest_role();
-        if self.is_screen() {
-            Err(denied("this TV has watch-only access".to_owned())
-                .hint("use a phone or a computer"))
-        } else if role < needed {
+        self.check_is_no_screen()?;
+        if role < needed {
             Err(denied(format!("this requires the role {needed}, but {name} has the role {role}"))
                 .hint(format!("ask an admin to run `vsctl user set {name} --role {needed}`")))
         } else if token.is_plain && needed > AccountRole::Editor {

@@ -38,7 +38,10 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
         ("Full access", TokenKind::Session),
     ];
     let content = html! {
-        p { "These devices are logged in, in addition to this browser. " a href="/code" { "Log in a TV" } "." }
+        p {
+            "These devices are logged in, in addition to this browser."
+            @if !call.caller.is_screen() { " " a href="/code" { "Log in a TV" } "." }
+        }
         @for (title, kind) in sections {
             @let listed = Vec::from_iter(logins.iter().filter(|login| login.kind() == kind && Some(&login.id) != own.as_ref()));
             @if !listed.is_empty() {

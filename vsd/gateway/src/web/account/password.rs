@@ -120,22 +120,24 @@ fn show_welcome(call: &Call, name: &str, note: Markup) -> Response {
     Frame::titled("Welcome").around(call, content)
 }
 
-pub(crate) async fn page(State(gateway): Shared, call: Call) -> Response {
+pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
+    call.caller.check_is_no_screen()?;
     let account = call.caller.holder().map(|holder| &holder.account);
     if account.is_some_and(|it| it.external_id.is_some() && it.password_hash.is_none()) {
         let content =
             html! { p { "You log in with single sign-on, so change your password there." } };
-        return Frame::titled("Change password").narrow(&call, content);
+        return Ok(Frame::titled("Change password").narrow(&call, content));
     }
     if account.is_some_and(|it| it.password_hash.is_none()) {
         let content = html! { p { "You have no password yet. Ask the person who runs this library for an invitation." } };
-        return Frame::titled("Change password").narrow(&call, content);
+        return Ok(Frame::titled("Change password").narrow(&call, content));
     }
     if !call.is_confidential {
-        return Frame::titled("Change password")
-            .narrow(&call, tls_link(&gateway, &call, "/password"));
+        return Ok(
+            Frame::titled("Change password").narrow(&call, tls_link(&gateway, &call, "/password"))
+        );
     }
-    show_change(&call, Markup::default())
+    Ok(show_change(&call, Markup::default()))
 }
 
 pub(crate) async fn change(
