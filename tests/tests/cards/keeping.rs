@@ -10,6 +10,7 @@ use vs_tests::{
 };
 
 use super::layouts::{ALL, SONY, assert_same_tree, write_file};
+use crate::browsing::household::{write, write_video};
 
 fn id_of(tools: &Tools, title: &str) -> String {
     text(&tools.show(title)["id"]).to_owned()
@@ -214,6 +215,79 @@ fn previews_go_with_the_uncut_video() {
     vsctl(tools, "verify card --copies 1")
         .exits(9)
         .says(&["trashed     card/PRIVATE/M4ROOT/SUB/C0001S03.MP4"]);
+}
+
+#[test]
+fn a_single_video_takes_only_known_companions_and_names_them() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    write_video(tools, "Anna.mp4");
+    for name in ["Anna.nfo", "Anna.prproj", "Anna-passport.pdf", "Anna.kdbx"] {
+        write(tools, name, name);
+    }
+
+    vsctl(tools, "upload videos/Anna.mp4")
+        .ok()
+        .says(&["kept with it: videos/Anna.nfo", "kept with it: videos/Anna.prproj"]);
+    assert_eq!(kept_names(tools, "Anna"), ["Anna.mp4", "Anna.nfo", "Anna.prproj"]);
+    vsctl(tools, "upload -r videos").ok().says(&["2 other files skipped"]);
+    vsctl(tools, "verify videos --copies 1").exits(9).says(&["missing", "Anna-passport.pdf"]);
+
+    must(tools, "upload -r videos --all-files");
+    must(tools, "verify videos --copies 1");
+}
+
+#[test]
+fn a_trim_takes_the_subtitle_files_away_and_the_edit_page_removes_others() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    write_video(tools, "Party.mp4");
+    write(tools, "Party.en.srt", "1\n00:00:09,000 --> 00:00:10,000\nSaid in confidence\n");
+    for name in ["Party.dng", "Party.nfo"] {
+        write(tools, name, name);
+    }
+    must(tools, "upload -r videos --folder Home");
+    let id = id_of(tools, "Party");
+
+    let notices = ["with the uncut video: Party.en.srt", "may show what is removed: Party.dng"];
+    vsctl(tools, &format!("clip {id} --to 4 --replace --yes")).ok().says(&notices);
+    assert_eq!(kept_names(tools, &id), ["Party.dng", "Party.nfo"]);
+    vsctl(tools, "verify videos --copies 1")
+        .exits(9)
+        .says(&["trashed     videos/Party.en.srt", "2 of 4"]);
+
+    must(
+        tools,
+        &format!("purge --yes {}", text(&tools.ls(&["--filter", "status=trashed"])[0]["id"])),
+    );
+    let page = http::get(node.addr(), &format!("/edit/{id}")).expect("it answers").text();
+    let form = page
+        .split("/remove-file")
+        .find(|form| form.contains("Remove Party.dng"))
+        .expect("it has a button");
+    let field = |name: &str| {
+        form.split(&format!("name=\"{name}\" value=\""))
+            .nth(1)
+            .and_then(|rest| rest.split('"').next())
+    };
+    let [pack, offset] = ["pack", "offset"].map(|name| field(name).expect("the form has it"));
+    let body = format!("pack={pack}&offset={offset}&confirmed=true");
+    let headers = [("content-type", "application/x-www-form-urlencoded")];
+    let removed = http::ask(
+        node.addr(),
+        "POST",
+        &format!("/edit/{id}/remove-file"),
+        &headers,
+        body.as_bytes(),
+    )
+    .expect("it answers");
+    assert_eq!(removed.status, 303, "{}", removed.text());
+
+    assert_eq!(kept_names(tools, &id), ["Party.nfo"]);
+    must(tools, "download --folder Home --to back --as-uploaded");
+    tools.shell("cat back/Party.nfo").ok().says(&["Party.nfo"]);
+    must(tools, &format!("restore {pack}"));
+    assert_eq!(kept_names(tools, &id), ["Party.dng", "Party.nfo"]);
 }
 
 #[test]

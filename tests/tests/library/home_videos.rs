@@ -98,7 +98,8 @@ fn one_evening_of_several_devices_is_in_order() {
 fn a_trimmed_file_keeps_its_origin() {
     let node = Node::start(&[ZONE]);
     let tools = node.tools();
-    let tags = "creation_time=2023-04-10T00:00:02Z com.samsung.android.utc_offset=+0900 model=Phone location=+35.01+135.76/";
+    let tags = "creation_time=2023-04-10T00:00:02Z com.samsung.android.utc_offset=+0900 model=Phone location=+35.01+135.76/ \
+                comment=Windy description=Kyōto copyright=Ana";
     record(
         tools,
         "Trip.mp4",
@@ -108,7 +109,14 @@ fn a_trimmed_file_keeps_its_origin() {
 
     vsctl(tools, "clip Trip --from 0.1s --replace").ok().says(&["keeps the recording location"]);
     let _ = tools.download("Trip", &tools.home().join("trimmed.mp4"));
-    tools.shell("ffprobe trimmed.mp4").ok().says(&["2023-04-10T09:00:02+09:00", "Phone", "+35.01"]);
+    tools.shell("ffprobe trimmed.mp4").ok().says(&[
+        "2023-04-10T09:00:02+09:00",
+        "Phone",
+        "+35.01",
+        "Windy",
+        "Kyōto",
+        "Ana",
+    ]);
     assert_eq!(date_of(tools, "Trip"), "2023-04-10T09:00:02+09:00 tag");
 }
 

@@ -16,8 +16,8 @@ use super::{
     browse::{self, film, library, lists, shared, suggestions},
     live,
     manage::{
-        dates, duplicates, edit, edit_form, exposures, folder, playlist, playlists, selection,
-        share, stopped_links, trim,
+        dates, duplicates, edit, edit_form, exposures, folder, kept_files, playlist, playlists,
+        selection, share, stopped_links, trim,
     },
     parts::{assets, urls::ClipList},
     status, upload, watch,
@@ -113,6 +113,11 @@ fn managing() -> Routes {
         Route::new("POST /edit/{id}/remove", UPLOAD, edit::remove_track)
             .summary("Remove a video's poster or subtitles")
             .takes::<edit::TrackForm>(FORM)
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
+        Route::new("POST /edit/{id}/remove-file", UPLOAD, kept_files::remove)
+            .summary("Remove one of a video's kept files")
+            .takes::<kept_files::KeptFileForm>(FORM)
             .gives(HTML)
             .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
         Route::new("GET /edit/{id}/exposures", UPLOAD, exposures::page)

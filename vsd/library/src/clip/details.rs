@@ -195,7 +195,7 @@ pub(super) fn sizes_of(asset: &AssetRecord) -> String {
     names.join(",")
 }
 
-fn redundancy_of(view: &View<'_>, asset: &AssetRecord) -> Result<String, Failure> {
+pub(super) fn redundancy_of(view: &View<'_>, asset: &AssetRecord) -> Result<String, Failure> {
     Ok(match asset.redundancy {
         Redundancy::Auto => String::new(),
         Redundancy::Tier(id) => {

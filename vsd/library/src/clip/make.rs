@@ -21,6 +21,7 @@ use vsd_core_state::{
 };
 
 use super::{
+    companions::notices_of_trim,
     details::ClipUpload,
     frames::Footage,
     service::{CLIPS_MAX, ClipSource, Clipper},
@@ -122,21 +123,23 @@ impl Clipper {
         };
         let (camera, origin_notice) = camera_for(&probed, request.replace);
 
+        let mut notices = Vec::from_iter(origin_notice);
+        let mut notes = Vec::new();
+        if request.replace {
+            notices.extend(notices_of_trim(&state.view(), video.id)?);
+            if matches!(probed, Ok(Some(_))) {
+                notes = self.open_original(&found.asset).await?.read_notes().await?;
+            }
+        }
+
         let footage = Footage {
             asset: &found.asset,
             media: &media,
             probed: probed.as_ref().ok().and_then(Option::as_ref),
-            origin: Origin { date, camera }.tags(),
+            origin: Origin { date, camera, notes }.tags(),
         };
         let (frames, losses) = self.choose_frames(footage, request).await?;
-        Ok(ClipSource {
-            video: found.video,
-            asset: found.asset,
-            media,
-            frames,
-            losses,
-            origin_notice,
-        })
+        Ok(ClipSource { video: found.video, asset: found.asset, media, frames, losses, notices })
     }
 
     #[boxed]
@@ -147,6 +150,9 @@ impl Clipper {
         request: &v1::MakeClipRequest,
     ) -> Result<v1::Clip, Failure> {
         let mut clip = outline(uncut, request);
+        if request.replace {
+            self.set_subtitle_files_apart(call, &uncut.video).await?;
+        }
         let upload = ClipUpload::of(self, uncut, request).await?;
         let new = self.write(call, uncut, upload, &mut clip.warnings).await?;
         self.clips_made.fetch_add(1, Relaxed);
@@ -225,7 +231,7 @@ fn outline(uncut: &ClipSource, request: &v1::MakeClipRequest) -> v1::Clip {
         start_ms: kept.start_ms(),
         end_ms: kept.end_ms(),
         start_moved_ms: kept.start_ms().saturating_sub(request.from_ms),
-        warnings: uncut.losses.iter().chain(&uncut.origin_notice).cloned().collect(),
+        warnings: uncut.losses.iter().chain(&uncut.notices).cloned().collect(),
         losses: uncut.losses.clone(),
         ..v1::Clip::default()
     }

@@ -6,9 +6,10 @@
 //!
 //! Invariants:
 //! - Nobody sees a clip who does not see the video that it was cut from.
-//! - Until that one entry, the video is not changed. If the node stops before it, the clip may stay as a
-//!   private video of the same owner.
+//! - Until that one entry, the video is not changed, although its kept files may have moved to other packs. If the node stops
+//!   before it, the clip may stay as a private video of the same owner.
 
+mod companions;
 mod dates;
 mod details;
 mod file;

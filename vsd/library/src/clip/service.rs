@@ -61,8 +61,8 @@ pub(super) struct ClipSource {
     pub(super) frames: FrameSource,
     /// What the uploaded file has, and the clip does not.
     pub(super) losses: Vec<String>,
-    /// What the user is told of the place and the camera.
-    pub(super) origin_notice: Option<String>,
+    /// What the user is told of the place, the camera and the kept files.
+    pub(super) notices: Vec<String>,
 }
 
 /// Where the frames of a clip come from.

@@ -15,7 +15,7 @@ use super::{
     file::{ClipFile, unreadable_original},
     service::{ClipSource, Clipper, FrameSource},
 };
-use crate::videos::find::asset_of;
+use crate::videos::{find::asset_of, media::ByteStream};
 
 impl Clipper {
     /// Returns the new video. What it could not take over is added to `warnings`.
@@ -38,14 +38,28 @@ impl Clipper {
             }
         };
 
-        // The clip belongs to the owner of the video, whom an editor could not name.
-        let mut as_node = call.repeatable();
-        as_node.caller = Caller::Node(self.uploader.node());
-        let begun =
-            self.uploader.begin_handle(&as_node, v1::BeginRequest { size, ..request }).await;
+        let request = v1::BeginRequest { size, ..request };
+        let video = self.upload(&self.as_node(call), request, file, sidecars).await?;
+        if let Err(why) = self.describe_audio(video, &audio).await {
+            warnings.push(format!("cannot copy the titles and flags of its audio tracks: {why}"));
+        }
+        Ok(video)
+    }
+
+    /// Uploads a file that this node has made, and waits until it is stored.
+    #[boxed]
+    pub(super) async fn upload(
+        &self,
+        as_node: &Call,
+        request: v1::BeginRequest,
+        file: ByteStream,
+        sidecars: Vec<v1::Sidecar>,
+    ) -> Result<VideoId, Failure> {
+        let size = request.size;
+        let begun = self.uploader.begin_handle(as_node, request).await;
         let mut upload = begun.map_err(|failure| match failure.code {
             ErrorCode::NoSpace => {
-                failure.because(format!("the clip requires {} for a new file", human_bytes(size)))
+                failure.because(format!("this requires {} for a new file", human_bytes(size)))
             }
             _ => failure,
         })?;
@@ -59,12 +73,7 @@ impl Clipper {
             let _ = upload.abort().await;
             return Err(failure);
         }
-
-        let video = self.until_ready(&as_node.caller, &upload.session.upload).await?;
-        if let Err(why) = self.describe_audio(video, &audio).await {
-            warnings.push(format!("cannot copy the titles and flags of its audio tracks: {why}"));
-        }
-        Ok(video)
+        self.until_ready(&as_node.caller, &upload.session.upload).await
     }
 
     async fn until_ready(&self, caller: &Caller, upload: &str) -> Result<VideoId, Failure> {

@@ -152,6 +152,22 @@ impl MediaHost for OriginalHost {
     }
 }
 
+impl OriginalHost {
+    /// Reads the comment, description and copyright of the file, each with the name of its tag.
+    pub(crate) async fn read_notes(&self) -> Result<Vec<(String, String)>, Failure> {
+        self.tools.ffmpeg.read_notes(&self.file.url).await.map_err(|error| match error {
+            ProcessError::NotRunnable(failure) => failure,
+            ProcessError::Failed(why)
+            | ProcessError::TimedOut(why)
+            | ProcessError::Crashed(why)
+            | ProcessError::Killed(why) => {
+                Failure::new(ErrorCode::Internal, "cannot read the tags of the original")
+                    .because(why)
+            }
+        })
+    }
+}
+
 impl TrackHost for OriginalHost {
     type Node = DaemonHost;
     /// A worker does one job at a time, and a pass limits its own memory.

@@ -379,9 +379,13 @@ const HOW_TO_REPAIR: &str = "recording or copying was interrupted. A program suc
 /// Runs ffprobe on the file at this URL and plans its tracks.
 #[boxed]
 pub(crate) async fn probe(media: &MediaConfig, input: &str) -> Result<MediaPlan, ProcessError> {
+    plan_by_report(media, input, &report_of(media, input).await?).await
+}
+
+/// Returns what ffprobe prints of the file at this URL.
+pub(super) async fn report_of(media: &MediaConfig, input: &str) -> Result<Vec<u8>, ProcessError> {
     let args = [&common_args(input)[..], &PROBE_ARGS, &[input]].concat();
-    let report = output_of(media, &media.ffprobe, &args, input).await.map_err(in_plain_words)?;
-    plan_by_report(media, input, &report).await
+    output_of(media, &media.ffprobe, &args, input).await.map_err(in_plain_words)
 }
 
 /// Plans the tracks of the file at this URL by what ffprobe has printed of it, or would print.

@@ -23,6 +23,7 @@ use vsd_core_media::{
         ffmpeg_args::{Excerpt, FIRST_OUTPUT_FD, FfmpegVersion, pass_args},
         host::{MediaHost, ProcessError, Program, UploadEvent},
         ordinary::{IndexFacts, inspect},
+        probe::notes_in,
         track_plan::{MediaPlan, TrackPlan},
     },
 };
@@ -30,7 +31,7 @@ use vsd_core_media::{
 use super::{
     child::{
         ChildProcess, ChildReadError, ReadDeadline, common_args, ffmpeg_version, plan_by_report,
-        probe, program_missing,
+        probe, program_missing, report_of,
     },
     index_reader::read_in_child,
     original_cutter::{CutAnswer, cut_in_child},
@@ -64,6 +65,15 @@ impl FfmpegRunner {
     pub async fn probe(&self, input: &str) -> Result<MediaPlan, ProcessError> {
         let _span = Span::child("ffprobe");
         probe(&self.media, input).await
+    }
+
+    /// Reads the comment, description and copyright of the file at this URL. A plan has no use for them.
+    pub(crate) async fn read_notes(
+        &self,
+        input: &str,
+    ) -> Result<Vec<(String, String)>, ProcessError> {
+        let report = report_of(&self.media, input).await?;
+        notes_in(&report).map_err(|why| ProcessError::Failed(why.to_string()))
     }
 
     /// Probes the file of a host, which is at this URL for ffprobe, and lists its samples if it is an MP4 or MOV. An owner

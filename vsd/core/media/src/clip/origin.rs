@@ -17,6 +17,8 @@ const UTF_8: u32 = 1;
 pub struct Origin {
     pub date: Option<LocalDate>,
     pub camera: Camera,
+    /// The comment, description and copyright of the file, each with the name of its tag.
+    pub notes: Vec<(String, String)>,
 }
 
 /// An [`Origin`] as the file has it.
@@ -46,10 +48,9 @@ impl Origin {
 
         let mut keys = Vec::new();
         let mut items = Vec::new();
-        for (key, value) in
-            [(DATE_TAG, date), (MAKE_TAG, make), (MODEL_TAG, model), (PLACE_TAG, place)]
-        {
-            let Some(value) = value else { continue };
+        let own = [(DATE_TAG, date), (MAKE_TAG, make), (MODEL_TAG, model), (PLACE_TAG, place)];
+        let own = own.into_iter().filter_map(|(key, value)| Some((key, value.as_ref()?)));
+        for (key, value) in own.chain(self.notes.iter().map(|(key, value)| (key.as_str(), value))) {
             keys.push(boxed(b"mdta", &[key.as_bytes()]));
             let data = boxed(b"data", &[&words(&[UTF_8, 0]), value.as_bytes()]);
             items.extend(boxed(&word(keys.len()).to_be_bytes(), &[&data]));

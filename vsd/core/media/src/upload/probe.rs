@@ -31,6 +31,26 @@ const PLACE_TAGS: [&str; 2] = [PLACE_TAG, "location"];
 const UTC_OFFSET_TAG: &str = "com.samsung.android.utc_offset";
 const TIMECODE_TAG: &str = "timecode";
 
+/// The tags that people write about a file.
+const NOTE_TAGS: [&str; 6] = [
+    "comment",
+    "description",
+    "copyright",
+    "com.apple.quicktime.comment",
+    "com.apple.quicktime.description",
+    "com.apple.quicktime.copyright",
+];
+
+/// Returns the comment, description and copyright in a report of ffprobe, each with the name of its tag.
+///
+/// # Errors
+/// When the report is not the JSON that ffprobe prints.
+pub fn notes_in(report: &[u8]) -> Result<Vec<(String, String)>, serde_json::Error> {
+    let tags = serde_json::from_slice::<Probe>(report)?.format.tags;
+    let note = |name: &&str| Some(((*name).to_owned(), tags.get(name)?.to_owned()));
+    Ok(NOTE_TAGS.iter().filter_map(note).collect())
+}
+
 /// Whether a plan depends on the tag of a file with this name.
 pub(super) fn is_used_tag(name: &str) -> bool {
     let used =

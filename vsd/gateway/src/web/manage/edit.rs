@@ -14,12 +14,8 @@ use vs_core::{
     media::details::TrackFlag,
     media::menu::labels,
     text::counted,
-    unit::human_bytes,
 };
-use vs_library::{
-    artwork::Artwork,
-    kept::{Extent, path::KeptPath},
-};
+use vs_library::artwork::Artwork;
 use vs_wire::v1::{self, Consistency};
 use vsd_access::video_edit::NewViewers;
 use vsd_base::{
@@ -31,6 +27,7 @@ use vsd_core_state::meta::table::groups::GROUP_PREFIX;
 use super::{
     audience::{Audience, audience_fields},
     edit_form::{VideoForm, fact_fields},
+    kept_files,
     view_chart::view_chart,
 };
 use crate::{
@@ -378,37 +375,13 @@ async fn forms(
             (buttons("Save", &back))
         }
         (files(gateway, call, id)?)
-        (kept_files(&video.id, &kept))
+        (kept_files::list(&video.id, &kept))
         @if let Some(history) = &history { (view_chart(history)) }
         h2 { "Trash" }
         form method="post" action=(back) {
             button name="action" value="trash" { "Move to the trash" }
         }
     })
-}
-
-fn kept_files(video: &str, files: &[v1::StoredFile]) -> Markup {
-    let files = files
-        .iter()
-        .filter_map(|file| Some((KeptPath::new(&file.path), Extent::from(file.extent.as_ref()?))));
-    let files = Vec::from_iter(files);
-
-    html! {
-        @if !files.is_empty() {
-            h2 #kept { "Uploaded files" }
-            p.muted { "Only those who may edit this video get them." }
-            ul.lines {
-                @for (path, extent) in &files {
-                    li {
-                        a href={ "/videos/" (video) "/files/" (extent.sha256) } title=(path) {
-                            bdi { (KeptPath::new(path.name())) }
-                        }
-                        span.muted { (human_bytes(extent.bytes)) }
-                    }
-                }
-            }
-        }
-    }
 }
 
 fn picture_label(track: &str) -> &'static str {

@@ -7,6 +7,7 @@ pub(super) mod edit;
 pub(super) mod edit_form;
 pub(super) mod exposures;
 pub(super) mod folder;
+pub(super) mod kept_files;
 pub(super) mod playlist;
 pub(super) mod playlists;
 pub(super) mod selection;

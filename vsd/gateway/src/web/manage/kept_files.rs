@@ -1,0 +1,95 @@
+//! The list of a video's uploaded files on its Edit page, and the removal of one of them.
+
+use axum::{
+    extract::State,
+    response::{IntoResponse, Redirect},
+};
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use vs_core::unit::human_bytes;
+use vs_library::kept::{Extent, path::KeptPath};
+use vs_wire::v1;
+use vsd_base::{
+    call::Call,
+    http::{
+        problem::{Reply, invalid},
+        request::InPath,
+    },
+};
+
+use super::edit::own_video;
+use crate::{
+    state::Shared,
+    web::parts::forms::{Fields, Question, hidden_fields},
+};
+
+#[derive(Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct KeptFileForm {
+    /// The id of the pack that stores the file.
+    pack: String,
+    /// Where the file begins in its pack.
+    offset: u64,
+    /// The file's name, for the question.
+    name: String,
+    confirmed: bool,
+}
+
+pub(super) fn list(video: &str, files: &[v1::StoredFile]) -> Markup {
+    let files = Vec::from_iter(
+        files.iter().filter_map(|file| Some((file, Extent::from(file.extent.as_ref()?)))),
+    );
+    html! {
+        @if !files.is_empty() {
+            h2 #kept { "Uploaded files" }
+            p.muted { "Only those who may edit this video get them." }
+            ul.lines { @for (file, extent) in &files { (line_of(video, file, *extent)) } }
+        }
+    }
+}
+
+fn line_of(video: &str, file: &v1::StoredFile, extent: Extent) -> Markup {
+    let path = KeptPath::new(&file.path);
+    let name = KeptPath::new(path.name()).to_string();
+    let form = KeptFileForm {
+        pack: file.holder.clone(),
+        offset: extent.offset,
+        name: name.clone(),
+        confirmed: false,
+    };
+    html! {
+        li {
+            a href={ "/videos/" (video) "/files/" (extent.sha256) } title=(path) { bdi { (name) } }
+            span.muted { (human_bytes(extent.bytes)) }
+            @if file.is_in_pack {
+                form method="post" action={ "/edit/" (video) "/remove-file" } {
+                    (hidden_fields(&form))
+                    button aria-label={ "Remove " (name) } { "Remove" }
+                }
+            }
+        }
+    }
+}
+
+pub(crate) async fn remove(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Fields(form): Fields<KeptFileForm>,
+) -> Reply {
+    let video = own_video(&gateway, &call, &name).await?.id;
+    let back = &format!("/edit/{video}#kept");
+    if !form.confirmed {
+        let consequence = &format!(
+            "the file {} moves to the trash, also for other videos that share it. It may be your only copy",
+            form.name
+        );
+        let question = Question { title: "Remove this file?", consequence, yes: "Remove", back };
+        return Ok(question.ask(&call, &KeptFileForm { confirmed: true, ..form }));
+    }
+
+    let pack = form.pack.parse().map_err(|_| invalid("`pack` must be a whole id"))?;
+    gateway.clipper().remove_kept_file(&call, &video, pack, form.offset).await?;
+    Ok(Redirect::to(back).into_response())
+}
