@@ -1,21 +1,23 @@
-//! Takes a file through the search for its place of recording.
+//! Redacts a file for a guest, as each container that can be redacted.
 
 use std::{future::ready, ops::Range};
 
 use bytes::Bytes;
 use futures::FutureExt;
-use vsd_core_media::location::find_location;
+use vsd_core_media::redact::{find_blanks, without_telemetry};
 
-/// Whether it has a location that can be removed from an MP4.
+/// Whether it can be redacted as some container, and then differs.
 pub(crate) fn accepts(file: &[u8]) -> bool {
+    let _ = without_telemetry(file);
+
     let file = Bytes::copy_from_slice(file);
     let index = |at: u64| usize::try_from(at).expect("it is within the file");
-    let read = |range: Range<u64>| ready(Ok(file.slice(index(range.start)..index(range.end))));
+    let read =
+        |range: Range<u64>| ready(Ok(file.slice(index(range.start)..index(range.end)))).boxed();
 
-    let [of_mp4, _] = ["mov", "matroska"].map(|container| {
-        let found = find_location(container, file.len() as u64, read)
-            .now_or_never()
-            .expect("no read waits");
+    let differs = ["mov", "matroska", "mpegts", "mxf"].map(|container| {
+        let found =
+            find_blanks(container, file.len() as u64, &read).now_or_never().expect("no read waits");
         let Ok(blanks) = found else { return false };
         assert_eq!(
             blanks.apply(0, file.clone()).len(),
@@ -24,5 +26,5 @@ pub(crate) fn accepts(file: &[u8]) -> bool {
         );
         !blanks.is_empty()
     });
-    of_mp4
+    differs.contains(&true)
 }

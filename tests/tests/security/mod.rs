@@ -8,6 +8,8 @@ mod devices;
 pub(crate) mod encryption;
 mod erasure;
 mod forms;
+mod guest_copies;
+mod hiding;
 mod links;
 mod local_users;
 mod location;

@@ -86,6 +86,8 @@ row! {
         with_location: bool = token.with_location,
         /// How many videos a link leaves out, because they were restricted after it was made.
         withheld_videos: u32 = token.withheld_videos,
+        /// How the downloads of a link differ from the originals, if they do or may.
+        download_notice: Option<String> = non_empty(&token.download_notice),
     }
 }
 

@@ -124,8 +124,13 @@ impl Access for AccessService {
         &self,
         request: Request<v1::ListTokensRequest>,
     ) -> Reply<v1::ListTokensResponse> {
-        let (call, _) = split(request)?;
-        let items = self.list_tokens(&call.caller).await;
+        let (call, request) = split(request)?;
+        let mut items = self.list_tokens(&call.caller).await;
+        if request.with_download_notices
+            && let Ok(links) = &mut items
+        {
+            self.add_download_notices(&call.caller, links).await;
+        }
         reply(items.map(|items| v1::ListTokensResponse { items }))
     }
 

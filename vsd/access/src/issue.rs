@@ -73,6 +73,7 @@ impl AccessService {
         request: v1::CreateTokenRequest,
     ) -> Result<v1::TokenInfo, Failure> {
         let mut info = tokens::create(&self.meta, &self.library, call, request).await?;
+        self.add_download_notices(&call.caller, std::slice::from_mut(&mut info)).await;
         if info.kind() == TokenKind::Invitation {
             let LinkBase { url, caveat } = self.invitation_base(call, &info.account)?;
             info.web_url = url;

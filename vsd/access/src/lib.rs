@@ -21,6 +21,7 @@ mod change;
 pub mod cookie;
 pub mod credential;
 pub mod device_login;
+mod download_notices;
 mod exposures;
 pub mod first_login;
 pub mod groups;

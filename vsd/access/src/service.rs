@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use vsd_base::web_address::WebAddress;
-use vsd_library::Library;
+use vsd_library::{Library, videos::reader::NodeReader};
 use vsd_meta::Meta;
 
 use crate::logins::Logins;
@@ -13,6 +13,7 @@ use crate::logins::Logins;
 pub struct AccessService {
     pub meta: Meta,
     pub library: Library,
+    pub reader: Arc<NodeReader>,
     pub logins: Arc<Logins>,
     pub web_address: WebAddress,
 }

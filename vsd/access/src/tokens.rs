@@ -126,6 +126,7 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
             _ => String::new(),
         },
         notices: Vec::new(),
+        download_notice: String::new(),
         web_url: String::new(),
         web_warning: String::new(),
         frame_sites: token.frame_sites.iter().map(FrameSite::to_string).collect(),

@@ -108,7 +108,7 @@ pub(crate) async fn send_file(
     }
 
     let response = if method == Method::HEAD {
-        [(header::CONTENT_LENGTH, download.extent.bytes)].into_response()
+        [(header::CONTENT_LENGTH, download.bytes())].into_response()
     } else {
         send_range(gateway, download, headers).await?
     };
@@ -116,12 +116,13 @@ pub(crate) async fn send_file(
         return Ok(response);
     }
 
+    let file_name = &download.file_name(file_name);
     let is_audio_only =
         media.first(TrackKind::Video).is_none() && media.first(TrackKind::Audio).is_some();
     let media_type = match track.kind {
         TrackKind::Subtitle => "text/vtt; charset=utf-8",
         TrackKind::Poster => image_type(track),
-        _ => media_type(&track.codec, file_name, is_audio_only),
+        _ => media_type(download.container(), file_name, is_audio_only),
     };
     let described = [
         (header::CONTENT_DISPOSITION, attachment(file_name)),
@@ -132,7 +133,7 @@ pub(crate) async fn send_file(
 
 async fn send_range(gateway: &Gateway, download: &Download<'_>, headers: &HeaderMap) -> Reply {
     let media = download.media;
-    let length = download.extent.bytes;
+    let length = download.bytes();
     Ok(
         match requested_range(
             headers,

@@ -25,10 +25,13 @@ use vsd_base::{
 use vsd_core_media::packaging::{
     dash, hls,
     presentation::Audience,
-    retime::Retimer,
     thumbnails::{storyboard, strip},
 };
-use vsd_library::videos::{media::Media, unfinished::UnfinishedRendition};
+use vsd_library::videos::{
+    download::{fragments_for, init_for},
+    media::Media,
+    unfinished::UnfinishedRendition,
+};
 use vsd_store::storage::http::CACHE_FOR_EVER;
 
 use crate::{
@@ -268,8 +271,7 @@ impl TrackRequest<'_> {
             }
             (_, None) => return Err(self.no_file()),
             (TrackFile::Init, Some(_)) => {
-                let (_, init) = Retimer::new(&track.init);
-                typed(mp4_type(track), init)
+                typed(mp4_type(track), init_for(track, &self.call.caller)?)
             }
             (TrackFile::Piece(number), Some(stream)) => {
                 let range =
@@ -283,7 +285,8 @@ impl TrackRequest<'_> {
                         .await?;
                 }
 
-                let bytes = media.read_piece(track, range.clone(), &self.call.caller);
+                let stored = media.read_fragments(track, range.clone());
+                let bytes = fragments_for(stored, track, &self.call.caller)?;
                 typed(
                     mp4_type(track),
                     self.gateway.send(media, range.end - range.start, bytes).await?,

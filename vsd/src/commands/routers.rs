@@ -60,6 +60,7 @@ pub(super) fn routers(
         meta: node.meta.clone(),
         logins: logins.clone(),
         library: node.library.clone(),
+        reader: node.reader.clone(),
         web_address: WebAddress::new(config),
     };
     let operations = OperationsService { config: config.clone(), node: node.clone(), upgrade };

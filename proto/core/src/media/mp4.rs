@@ -13,7 +13,7 @@ use bytes::{Bytes, BytesMut};
 use crate::{
     limit::INIT_BYTES_MAX,
     media::{
-        boxes::{BoxHeader, boxes, find, find_in_visual_entry, u32_at},
+        boxes::{BoxHeader, boxes, find, find_in_visual_entry, u32_at, words_at},
         index::FragmentStart,
     },
 };
@@ -82,7 +82,7 @@ impl Fragment {
     #[must_use]
     pub fn decoded_samples(&self, header: &Header) -> Option<Vec<(Range<u64>, Sample)>> {
         let traf = find(find(&self.bytes, b"moof")?, b"traf")?;
-        let defaults = Defaults::read(find(traf, b"tfhd")?, header);
+        let defaults = header.defaults.in_fragment(find(traf, b"tfhd")?);
         let mut decoded_at = decode_time(traf)?;
         let mut data = find(&self.bytes, b"mdat")?;
 
@@ -227,8 +227,7 @@ struct Mp4Box {
 #[derive(Debug, PartialEq, Eq)]
 pub struct Header {
     pub timescale: u32,
-    default_duration: u32,
-    default_flags: u32,
+    defaults: Defaults,
     /// What the edit list adds to every decode time, in ticks of the track.
     pub shift: i64,
     /// The media time of the first visible frame, in ticks of the track.
@@ -288,14 +287,12 @@ impl Header {
         let movie_timescale = find(moov, b"mvhd").and_then(timescale_of).unwrap_or(1000).max(1);
         let edits = find(trak, b"edts").and_then(|edts| find(edts, b"elst"));
         let trex = find(moov, b"mvex").and_then(|mvex| find(mvex, b"trex"));
-        let trex = |at: usize| trex.and_then(|trex| u32_at(trex, at)).unwrap_or(0);
         let (shift, shown_from) =
             edits.map_or((0, 0), |elst| edits_of(elst, timescale, movie_timescale));
 
         Ok(Self {
             timescale,
-            default_duration: trex(12),
-            default_flags: trex(20),
+            defaults: Defaults::of_track(trex.unwrap_or_default()),
             shift,
             shown_from,
             nal_format: NalFormat::read(trak),
@@ -346,7 +343,8 @@ struct Moof {
 impl Moof {
     fn read(moof: &[u8], header: &Header) -> Result<Self, Mp4Error> {
         let traf = find(moof, b"traf").ok_or(Mp4Error::Broken("moof"))?;
-        let defaults = Defaults::read(find(traf, b"tfhd").ok_or(Mp4Error::Broken("tfhd"))?, header);
+        let defaults =
+            header.defaults.in_fragment(find(traf, b"tfhd").ok_or(Mp4Error::Broken("tfhd"))?);
         let start = decode_time(traf).ok_or(Mp4Error::Broken("tfdt"))?;
 
         let mut duration = 0u64;
@@ -380,6 +378,46 @@ impl Moof {
     }
 }
 
+/// Returns where the samples of a `traf` are in its file, or `None` if the box is damaged. Samples whose sizes are not listed
+/// share one range.
+///
+/// `previous_end` is where the samples of the preceding `traf` end. For the first `traf` of a `moof`, it is `moof_start`.
+#[must_use]
+pub fn fragment_sample_ranges(
+    traf: &[u8],
+    trex: &[u8],
+    moof_start: u64,
+    previous_end: u64,
+) -> Option<Vec<Range<u64>>> {
+    let tfhd = find(traf, b"tfhd")?;
+    let defaults = Defaults::of_track(trex).in_fragment(tfhd);
+    let base = match u32_at(tfhd, 0)? {
+        flags if flags & TFHD_BASE_DATA_OFFSET != 0 => be_u64(tfhd.get(8..16)?),
+        flags if flags & TFHD_BASE_IS_MOOF != 0 => moof_start,
+        _ => previous_end,
+    };
+
+    let mut ranges = Vec::new();
+    let mut at = base;
+    for (_, trun) in boxes(traf).filter(|(kind, _)| kind == b"trun") {
+        let table = RunTable::read(trun)?;
+        if let Some(offset) = table.data_offset {
+            at = base.checked_add_signed(offset.into())?;
+        }
+
+        let sizes = if table.rows.is_empty() {
+            vec![u64::from(table.samples) * u64::from(defaults.size)]
+        } else {
+            table.entries(&defaults).map(|entry| entry.size.into()).collect()
+        };
+        for size in sizes {
+            ranges.push(at..at.checked_add(size)?);
+            at += size;
+        }
+    }
+    Some(ranges)
+}
+
 /// When the first sample of a fragment is decoded.
 fn decode_time(traf: &[u8]) -> Option<u64> {
     let tfdt = find(traf, b"tfdt")?;
@@ -399,6 +437,8 @@ const TFHD_DESCRIPTION_INDEX: u32 = 0x2;
 const TFHD_DURATION: u32 = 0x8;
 const TFHD_SIZE: u32 = 0x10;
 const TFHD_FLAGS: u32 = 0x20;
+/// The data offsets of a fragment count from the start of its `moof`.
+const TFHD_BASE_IS_MOOF: u32 = 0x2_0000;
 
 // The same for a `trun`. The last four fields are repeated for each sample.
 const TRUN_DATA_OFFSET: u32 = 0x1;
@@ -409,7 +449,7 @@ const TRUN_FLAGS: u32 = 0x400;
 const TRUN_TIME_OFFSET: u32 = 0x800;
 
 /// Values for samples that their run does not list.
-#[derive(Debug)]
+#[derive(Debug, PartialEq, Eq)]
 struct Defaults {
     duration: u32,
     size: u32,
@@ -417,7 +457,13 @@ struct Defaults {
 }
 
 impl Defaults {
-    fn read(tfhd: &[u8], header: &Header) -> Self {
+    fn of_track(trex: &[u8]) -> Self {
+        let [duration, size, flags] = words_at(trex, 12).unwrap_or_default();
+        Self { duration, size, flags }
+    }
+
+    /// Returns these defaults with those that the header of a fragment overrides.
+    fn in_fragment(&self, tfhd: &[u8]) -> Self {
         let present = u32_at(tfhd, 0).unwrap_or(0);
         let mut at = 8;
         let mut next_field = |bit: u32, bytes: usize| {
@@ -432,9 +478,9 @@ impl Defaults {
         // Fields that are not needed are read to skip them.
         next_field(TFHD_BASE_DATA_OFFSET, 8);
         next_field(TFHD_DESCRIPTION_INDEX, 4);
-        let duration = next_field(TFHD_DURATION, 4).unwrap_or(header.default_duration);
-        let size = next_field(TFHD_SIZE, 4).unwrap_or(0);
-        let flags = next_field(TFHD_FLAGS, 4).unwrap_or(header.default_flags);
+        let duration = next_field(TFHD_DURATION, 4).unwrap_or(self.duration);
+        let size = next_field(TFHD_SIZE, 4).unwrap_or(self.size);
+        let flags = next_field(TFHD_FLAGS, 4).unwrap_or(self.flags);
         Self { duration, size, flags }
     }
 }
@@ -494,6 +540,7 @@ struct RunTable<'a> {
     /// Which fields it has.
     present: u32,
     samples: u32,
+    data_offset: Option<i32>,
     first_flags: Option<u32>,
     rows: &'a [u8],
 }
@@ -512,7 +559,9 @@ impl<'a> RunTable<'a> {
         let samples = u32_at(trun, 4)?;
 
         let mut at = 8;
+        let mut data_offset = None;
         if present & TRUN_DATA_OFFSET != 0 {
+            data_offset = u32_at(trun, at).map(u32::cast_signed);
             at += 4;
         }
         let mut first_flags = None;
@@ -524,7 +573,7 @@ impl<'a> RunTable<'a> {
         let columns = present & (TRUN_DURATION | TRUN_SIZE | TRUN_FLAGS | TRUN_TIME_OFFSET);
         let row_bytes = 4 * columns.count_ones() as usize;
         let rows = trun.get(at..)?.get(..row_bytes.checked_mul(samples as usize)?)?;
-        Some(Self { present, samples, first_flags, rows })
+        Some(Self { present, samples, data_offset, first_flags, rows })
     }
 
     fn entries(&self, defaults: &Defaults) -> impl Iterator<Item = RunEntry> {

@@ -4897,9 +4897,16 @@ pub struct TokenInfo {
     pub web_url: ::prost::alloc::string::String,
     #[prost(string, tag = "21")]
     pub web_warning: ::prost::alloc::string::String,
+    /// For a link whose downloads differ from the originals, or may: a sentence that says how.
+    #[prost(string, tag = "22")]
+    pub download_notice: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListTokensRequest {}
+pub struct ListTokensRequest {
+    /// Sets `download_notice` of the links. This may check their files, and so wait for a few seconds.
+    #[prost(bool, tag = "1")]
+    pub with_download_notices: bool,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListTokensResponse {
     /// The caller's; for admins, everybody's.
@@ -12546,6 +12553,9 @@ pub struct RenameFolderResponse {
     /// Videos that the caller sees and may not change. They stay in the old folder.
     #[prost(uint64, tag = "2")]
     pub left: u64,
+    /// The caller sees a folder at the new path already, so the two are merged.
+    #[prost(bool, tag = "3")]
+    pub merges: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SetFolderViewersRequest {

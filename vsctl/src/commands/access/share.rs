@@ -50,7 +50,7 @@ pub(crate) struct ShareArgs {
     /// Allow downloading the uploaded file
     #[arg(long)]
     download: bool,
-    /// Keep the place of recording in downloads
+    /// Download originals as they are, with their location
     #[arg(long, requires = "download")]
     with_location: bool,
     /// Who the link is for [default: the title]

@@ -1,7 +1,7 @@
 //! `vsctl token …` and `vsctl node token`, and what links share with them. A secret is drawn here
 //! and shown once.
 
-use std::{io::IsTerminal, str::FromStr, time::Duration};
+use std::{collections::BTreeMap, io::IsTerminal, str::FromStr, time::Duration};
 
 use clap::{Args, Subcommand};
 use vs_client::{
@@ -254,6 +254,7 @@ pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Res
     for notice in &info.notices {
         app.ui.message(&format!("! {}", sanitize(notice)));
     }
+    report_download_notices(std::slice::from_ref(&info), app);
     if let Some(link) = link
         && !app.dry_run
     {
@@ -294,7 +295,8 @@ fn noun(info: &v1::TokenInfo) -> &str {
 
 /// Lists either the links or all other tokens.
 pub(super) async fn ls(args: &LsArgs, links: bool, app: &App) -> anyhow::Result<Exit> {
-    let all = app.query(v1::ListTokensRequest {}, rpc!(access.list_tokens)).await?.items;
+    let request = v1::ListTokensRequest { with_download_notices: links };
+    let all = app.query(request, rpc!(access.list_tokens)).await?.items;
 
     let rows: Vec<_> = all
         .iter()
@@ -305,7 +307,27 @@ pub(super) async fn ls(args: &LsArgs, links: bool, app: &App) -> anyhow::Result<
         .map(|token| TokenRow::new(token, None))
         .collect();
     output::list(&app.style, &TOKENS, &rows, None)?;
+    if app.style.is_plain() {
+        report_download_notices(&all, app);
+    }
     Ok(Exit::Ok)
+}
+
+/// Says which links give downloads that differ from the originals. Links with the same notice share a line.
+fn report_download_notices(links: &[v1::TokenInfo], app: &App) {
+    let mut ids_by_notice: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for link in links.iter().filter(|link| !link.download_notice.is_empty()) {
+        ids_by_notice.entry(&link.download_notice).or_default().push(&link.id);
+    }
+
+    for (notice, ids) in &ids_by_notice {
+        app.ui.message(&sanitize(&format!("! {}: {notice}", ids.join(", "))));
+    }
+    if !ids_by_notice.is_empty() {
+        app.ui.message(
+            "  to share originals as they are, create a link with `--download --with-location`",
+        );
+    }
 }
 
 #[derive(Args, Debug)]

@@ -58,6 +58,7 @@ impl Household {
         let service = AccessService {
             meta: library.node.meta.clone(),
             library: (*library).clone(),
+            reader: library.reader.clone(),
             logins: Arc::new(Logins::new(config).expect("the defaults are valid")),
             web_address: WebAddress::new(config),
         };
@@ -211,4 +212,20 @@ fn a_device_cannot_choose_its_name() {
     ] {
         assert_eq!(device_name(user_agent), name);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_watch_only_tv_cannot_change_the_password() {
+    let home = Household::new().await;
+    let tv = home.call_of("eva", Grant::Screen { pin: None });
+
+    let request = v1::ChangePasswordRequest {
+        current: "old".to_owned(),
+        password: "a new long password".to_owned(),
+    };
+    let refusal = home.service.change_own_password(&tv, request).await.expect_err("it is refused");
+    assert_eq!(
+        (refusal.code, refusal.what.as_str()),
+        (ErrorCode::Denied, "this TV has watch-only access")
+    );
 }

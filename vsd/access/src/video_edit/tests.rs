@@ -53,6 +53,7 @@ impl Household {
         let service = AccessService {
             meta,
             library: (*library).clone(),
+            reader: library.reader.clone(),
             logins: Arc::new(Logins::new(config).expect("the defaults are valid")),
             web_address: WebAddress::new(config),
         };

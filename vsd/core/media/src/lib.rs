@@ -8,7 +8,7 @@ pub mod codec;
 pub mod encode;
 pub mod frames;
 pub mod live;
-pub mod location;
 pub mod packaging;
+pub mod redact;
 pub mod rtmp;
 pub mod upload;

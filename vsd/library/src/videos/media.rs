@@ -11,7 +11,6 @@ use futures::{
     FutureExt, StreamExt, TryStreamExt,
     stream::{self, BoxStream},
 };
-use tokio::sync::OnceCell;
 use tokio_util::task::AbortOnDropHandle;
 use vs_client::{read::video::VideoManifest, span::Span};
 use vs_core::{
@@ -23,7 +22,6 @@ use vs_core::{
 use vsd_core_media::{
     encode::renditions::plan::Plan,
     live::joined::{FragmentExcerpt, JoinedFile},
-    location::Blanks,
     packaging::{presentation::Presentation, retime::Retimer},
 };
 
@@ -48,11 +46,9 @@ pub struct Media {
     /// None until the fragments are indexed.
     pub presentation: Option<Presentation>,
     pub video: OpenVideo,
-    reader: Arc<NodeReader>,
+    pub(super) reader: Arc<NodeReader>,
     /// The cached plans of the renditions whose pieces have been requested, by name.
     plans: Mutex<BTreeMap<String, Arc<Plan>>>,
-    /// Where the original tells its place of recording. It is searched for the first guest who downloads it.
-    pub(super) location: OnceCell<Arc<Blanks>>,
 }
 
 impl Media {
@@ -70,7 +66,6 @@ impl Media {
             video: library.open_playable(found)?,
             reader: reader.clone(),
             plans: Mutex::default(),
-            location: OnceCell::new(),
         }))
     }
 

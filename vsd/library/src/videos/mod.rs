@@ -21,6 +21,7 @@ pub mod files;
 pub mod find;
 pub mod folder_viewers;
 pub(crate) mod folders;
+pub mod guest_copies;
 mod healable;
 mod known_files;
 pub mod list;

@@ -45,7 +45,7 @@ use vsd_core_state::{
 };
 use vsd_store::storage::store::ChunkStore;
 
-use super::service::Library;
+use super::{guest_copies::GuestCopies, service::Library};
 
 /// How long a reader waits for a part of a manifest.
 const MANIFEST_TIMEOUT: Duration = Duration::from_secs(10);
@@ -68,6 +68,7 @@ pub struct NodeReader {
     client: ChunkClient,
     source_client: ChunkClient,
     cache: ChunkCache<CacheKey>,
+    pub(super) guest_copies: GuestCopies,
     rebuild_slots: Semaphore,
     /// Bytes of stored chunks that were not in the cache.
     fetched_bytes: AtomicU64,
@@ -149,6 +150,7 @@ impl NodeReader {
             source_client: client.clone().with_stall_timeout(SOURCE_STALL_TIMEOUT),
             client,
             cache: ChunkCache::new(cache_bytes),
+            guest_copies: GuestCopies::default(),
             rebuild_slots: Semaphore::new(REBUILDS_MAX),
             fetched_bytes: 0.into(),
             rebuilt_bytes: 0.into(),

@@ -44,13 +44,23 @@ impl ClipPlan {
             Some(picture) => first_start_us(picture, from_us..end_us)?,
             None => from_us,
         };
-        let kept = KeptRange { start_us, end_us };
+        Ok(Self::keeping(presentation, KeptRange { start_us, end_us }))
+    }
 
+    /// Plans a clip that keeps every frame.
+    #[must_use]
+    pub fn whole(presentation: &Presentation) -> Self {
+        // The duration is rounded, and the last frame of audio must not be cut off for that.
+        let end_us = presentation.duration_us() + 1_000_000;
+        Self::keeping(presentation, KeptRange { start_us: 0, end_us })
+    }
+
+    fn keeping(presentation: &Presentation, kept: KeptRange) -> Self {
         let planned = |stream: &Stream| PlannedTrack {
             track: stream.track.clone(),
             bytes: fragments_in(stream, kept),
         };
-        Ok(Self { kept, tracks: clipped_streams(presentation).map(planned).collect() })
+        Self { kept, tracks: clipped_streams(presentation).map(planned).collect() }
     }
 }
 

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use futures::{Stream, TryStreamExt};
 use vs_core::{
     error::{ErrorCode, Failure},
-    manifest::{Track, TrackKind},
+    manifest::TrackKind,
     media::{
         index::FragmentStart,
         kept_range::KeptRange,
@@ -25,6 +25,8 @@ pub struct KeptFrame {
     pub shown_at: u64,
     /// Whether decoding can begin here.
     pub is_sync: bool,
+    /// Where its data begins in the stored track, counted from the end of the init segment.
+    pub offset: u64,
     pub data: Bytes,
 }
 
@@ -48,7 +50,7 @@ impl<S: Stream<Item = Result<Bytes, Failure>> + Unpin> ClipReader<S> {
     pub fn new(plan: &ClipPlan, open: impl Fn(&PlannedTrack) -> S) -> Result<Self, Failure> {
         let mut tracks = Vec::new();
         for (index, planned) in plan.tracks.iter().enumerate() {
-            tracks.push(TrackReader::new(index, &planned.track, plan.kept, open(planned))?);
+            tracks.push(TrackReader::new(index, planned, plan.kept, open(planned))?);
         }
         Ok(Self { tracks })
     }
@@ -73,6 +75,8 @@ struct TrackReader<S> {
     bytes: S,
     splitter: Splitter,
     header: Header,
+    /// Where the next fragment begins in the track.
+    fragment_offset: u64,
     runs: VecDeque<FrameRun>,
     /// When the first frame that was kept is shown.
     first_shown_at: Option<u64>,
@@ -80,7 +84,13 @@ struct TrackReader<S> {
 }
 
 impl<S: Stream<Item = Result<Bytes, Failure>> + Unpin> TrackReader<S> {
-    fn new(index: usize, track: &Track, kept: KeptRange, bytes: S) -> Result<Self, Failure> {
+    fn new(
+        index: usize,
+        planned: &PlannedTrack,
+        kept: KeptRange,
+        bytes: S,
+    ) -> Result<Self, Failure> {
+        let track = &planned.track;
         let mut splitter = Splitter::default();
         splitter.push(&track.init).map_err(|error| unknown_form().because(error))?;
 
@@ -91,6 +101,7 @@ impl<S: Stream<Item = Result<Bytes, Failure>> + Unpin> TrackReader<S> {
             bytes,
             splitter,
             header: Header::of_init(&track.init).ok_or_else(unknown_form)?,
+            fragment_offset: planned.bytes.start,
             runs: VecDeque::new(),
             first_shown_at: None,
             has_ended: false,
@@ -112,6 +123,7 @@ impl<S: Stream<Item = Result<Bytes, Failure>> + Unpin> TrackReader<S> {
             {
                 if let Mp4Piece::Fragment(fragment) = piece {
                     self.take_frames(&fragment)?;
+                    self.fragment_offset += fragment.bytes.len() as u64;
                 }
             }
         }
@@ -125,11 +137,13 @@ impl<S: Stream<Item = Result<Bytes, Failure>> + Unpin> TrackReader<S> {
         for (nth, (decoded, sample)) in samples.into_iter().enumerate() {
             // The edit list of the track hides a frame that is earlier than its start.
             let Ok(shown_at) = u64::try_from(sample.time) else { continue };
+            let in_fragment = sample.data.as_ptr().addr() - fragment.bytes.as_ptr().addr();
             let frame = KeptFrame {
                 decoded_at: decoded.start,
                 duration: decoded.end - decoded.start,
                 shown_at,
                 is_sync: !self.is_video || (nth == 0 && fragment.start != FragmentStart::Dependent),
+                offset: self.fragment_offset + in_fragment as u64,
                 data: sample.data,
             };
 

@@ -86,15 +86,25 @@ pub(super) fn content_of(trak: &[u8]) -> Option<Content> {
 }
 
 /// Returns the field that follows the two dates of `mvhd`, `tkhd` or `mdhd`: a timescale, or a track's id.
-pub(super) fn field_after_dates(header: &[u8]) -> Option<u32> {
+pub(crate) fn field_after_dates(header: &[u8]) -> Option<u32> {
     u32_at(header, if *header.first()? == 1 { 20 } else { 12 })
 }
 
-/// Returns where the samples of a track are in the file, whatever its edits show. `None` if its tables are damaged.
-pub(crate) fn sample_ranges(trak: &[u8]) -> Option<impl Iterator<Item = Range<u64>>> {
+/// Returns where the samples of a track are in the file, whatever its edits show. Consecutive samples of uncompressed audio
+/// share a range. Returns `None` if the tables are damaged or disagree, or if they list more than `ranges_max` ranges.
+pub(crate) fn sample_ranges(trak: &[u8], ranges_max: usize) -> Option<Vec<Range<u64>>> {
     let stbl = [b"mdia", b"minf", b"stbl"].into_iter().try_fold(trak, find)?;
-    let runs = SourceTrack::with_tables(trak, stbl, Content::Data)?.runs();
-    Some(runs.map(|run| run.offset..run.offset + run.bytes()))
+    let mut track =
+        SourceTrack::with_tables(trak, stbl, content_of(trak).unwrap_or(Content::Data))?;
+    track.take_size_of_pcm_frames(stbl).ok()?;
+
+    let mut ranges = Vec::new();
+    let mut samples = 0;
+    for run in track.runs().take(ranges_max) {
+        samples += u64::from(run.count);
+        ranges.push(run.offset..run.offset + run.bytes());
+    }
+    (samples == u64::from(u32_at(find(stbl, b"stsz")?, 8)?)).then_some(ranges)
 }
 
 impl<'a> SourceTrack<'a> {
@@ -111,15 +121,21 @@ impl<'a> SourceTrack<'a> {
         let mut track = content_of(trak)
             .and_then(|content| Self::with_tables(trak, stbl, content))
             .ok_or(DAMAGED)?;
-        if track.content == Content::Audio && track.constant_size == 1 {
-            let entry = find(stbl, b"stsd").and_then(|stsd| boxes(stsd.get(8..)?).next());
-            let bytes = entry.and_then(|(codec, entry)| bytes_of_pcm_frame(codec, entry));
-            track.constant_size = bytes.ok_or("its audio has an old form of index")?;
-        }
+        track.take_size_of_pcm_frames(stbl)?;
         if let Some(elst) = [b"edts", b"elst"].into_iter().try_fold(trak, find) {
             track.apply_edits(elst, movie_timescale)?;
         }
         Ok(track)
+    }
+
+    /// Replaces the size 1, which QuickTime may give to every sample of audio, by the true size.
+    fn take_size_of_pcm_frames(&mut self, stbl: &[u8]) -> Result<(), Uncuttable> {
+        if self.content == Content::Audio && self.constant_size == 1 {
+            let entry = find(stbl, b"stsd").and_then(|stsd| boxes(stsd.get(8..)?).next());
+            let bytes = entry.and_then(|(codec, entry)| bytes_of_pcm_frame(codec, entry));
+            self.constant_size = bytes.ok_or("its audio has an old form of index")?;
+        }
+        Ok(())
     }
 
     fn with_tables(trak: &'a [u8], stbl: &'a [u8], content: Content) -> Option<Self> {

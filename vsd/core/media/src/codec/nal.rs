@@ -75,3 +75,15 @@ pub(crate) fn unescaped(unit: &[u8]) -> Vec<u8> {
     let is_kept = |at: &usize| !unit[..=*at].ends_with(&[0, 0, 3]);
     (0..unit.len()).filter(is_kept).map(|at| unit[at]).collect()
 }
+
+/// Inserts a 3 wherever two zeros and a low byte would look like a start code.
+pub(crate) fn escaped(payload: &[u8]) -> Vec<u8> {
+    let mut escaped = Vec::with_capacity(payload.len());
+    for &byte in payload {
+        if byte <= 3 && escaped.ends_with(&[0, 0]) {
+            escaped.push(3);
+        }
+        escaped.push(byte);
+    }
+    escaped
+}

@@ -41,6 +41,8 @@ use crate::{
 };
 
 const DEFAULT_DAYS: u32 = 7;
+const ORIGINALS_HINT: &str = "To share the unchanged file, create a link with “Download originals as they are”, \
+    or with vsctl share --download --with-location.";
 const LIFETIMES: [(u32, &str); 5] = [
     (1, "For a day"),
     (7, "For a week"),
@@ -325,7 +327,7 @@ fn options(form: &ShareForm, target: &Target, related: &[v1::RelatedVideo]) -> M
             label.row { input type="checkbox" name="download" value="true"; "Allow downloads" }
             label.row {
                 input type="checkbox" name="with_location" value="true";
-                "Keep the place of recording in downloads"
+                "Download originals as they are, with their location"
             }
             @if form.t > 0 {
                 label.row {
@@ -387,7 +389,7 @@ pub(crate) async fn create(
         frame_sites: vec![form.sites.clone()],
         with_location: form.download && form.with_location,
     };
-    let (link, secret) = match form.nonce.as_str() {
+    let (mut link, secret) = match form.nonce.as_str() {
         "" => gateway.access.issue(&call, new).await?,
         nonce => gateway.access.issue_once(&call, nonce, new).await?,
     };
@@ -401,12 +403,16 @@ pub(crate) async fn create(
         target = form.target(&gateway, &call).await?;
     }
 
+    gateway.access.add_download_notices(&call.caller, std::slice::from_mut(&mut link)).await;
     let base = gateway.access.link_base(&call);
     let url = format!("{}/s/{}", base.url, secret.reveal());
     let start = if form.t > 0 { format!("?t={}", form.t) } else { String::new() };
     let content = html! {
         p { "Copy it now, because it is shown only once. You can always create another." }
         @for note in &target.notes { p.note.sentence { (note) "." } }
+        @if !link.download_notice.is_empty() {
+            p.note.sentence { (link.download_notice) ". " (ORIGINALS_HINT) }
+        }
         (caveat_note(&call, &base))
         (link_box(&target.title, &format!("{url}{start}")))
         @if target.player.is_some() {
@@ -437,6 +443,7 @@ pub(crate) async fn list(State(gateway): Shared, call: Call) -> Reply {
     let mut links = gateway.access.list_tokens(&call.caller).await?;
     links.retain(|link| link.kind() == TokenKind::Link);
     links.retain(|link| matches!(link.status(), TokenStatus::Valid | TokenStatus::Suspended));
+    gateway.access.add_download_notices(&call.caller, &mut links).await;
 
     let content = html! {
         @if links.is_empty() {
@@ -475,6 +482,7 @@ fn line_of(link: &v1::TokenInfo) -> Markup {
                     @if !link.frame_sites.is_empty() { " · in " (link.frame_sites.join(", ")) }
                     @if link.status() == TokenStatus::Suspended { " · suspended" }
                 }
+                @if !link.download_notice.is_empty() { p.muted.sentence { (link.download_notice) "." } }
             }
             button name="id" value=(link.id) aria-label={ "Revoke the link to " (link.label) } {
                 "Revoke"

@@ -8,7 +8,7 @@ use bytes::{BufMut, Bytes};
 
 use crate::codec::{
     bits::Bits,
-    nal::{HEVC_PPS, HEVC_SPS, HEVC_VPS, hevc_type, join_with_lengths, split_at_lengths},
+    nal::{self, HEVC_PPS, HEVC_SPS, HEVC_VPS, hevc_type, join_with_lengths, split_at_lengths},
 };
 
 /// The id of the opening's parameter sets. Its code is exactly one byte longer than that of 0, so
@@ -210,7 +210,7 @@ fn renumber(unit: &[u8]) -> Option<Vec<u8>> {
         16..=23 => replace_id(&mut payload, 2)?,
         _ => replace_id(&mut payload, 1)?,
     }
-    Some([header, &escape(&payload)].concat())
+    Some([header, &nal::escaped(&payload)].concat())
 }
 
 /// Replaces the Exp-Golomb code of 0 at this bit, `1`, by that of [`OPENING_ID`], `000010000`.
@@ -240,17 +240,6 @@ fn unescape(escaped: &[u8]) -> Vec<u8> {
         zeros = if byte == 0 { zeros + 1 } else { 0 };
     }
     payload
-}
-
-fn escape(payload: &[u8]) -> Vec<u8> {
-    let mut escaped = Vec::with_capacity(payload.len());
-    for &byte in payload {
-        if byte <= 3 && escaped.ends_with(&[0, 0]) {
-            escaped.push(3);
-        }
-        escaped.push(byte);
-    }
-    escaped
 }
 
 fn take_u16(bytes: &mut &[u8]) -> Option<u16> {
@@ -306,7 +295,7 @@ mod tests {
 
         #[test]
         fn escaping_avoids_start_codes_and_can_be_undone(payload in vec(0_u8..5, 0..20)) {
-            let escaped = escape(&payload);
+            let escaped = nal::escaped(&payload);
             prop_assert!(escaped.windows(3).all(|bytes| bytes > &[0, 0, 2][..]));
             prop_assert_eq!(unescape(&escaped), payload);
         }
