@@ -122,3 +122,37 @@ fn old_pages_of_a_group_a_playlist_and_a_channel_undo_nothing() {
         );
     }
 }
+
+#[test]
+fn restricting_a_folder_that_was_renamed_meanwhile_is_a_conflict() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    let _ = admin.upload(&write_video(admin, "Bath.mp4"), &["--folder", "Home"]);
+    let old_page = shown_in(&send(&library, "GET", "/edit?folder=Home", ""));
+    must(admin, "folder rename Home House");
+
+    let conflict =
+        send(&library, "POST", "/edit", &format!("folder=Home&to=Home&audience=chosen&{old_page}"));
+    assert_eq!(conflict.status, 409);
+    assert!(conflict.text().contains("was renamed"), "{}", conflict.text());
+}
+
+#[test]
+fn the_page_asks_before_it_merges_two_folders() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    for folder in ["Home", "House"] {
+        let _ = admin.upload(&write_video(admin, &format!("{folder}.mp4")), &["--folder", folder]);
+    }
+    let form = format!(
+        "folder=Home&to=House&audience=everyone&{}",
+        shown_in(&send(&library, "GET", "/edit?folder=Home", ""))
+    );
+
+    let question = send(&library, "POST", "/edit", &form).text();
+    assert!(question.contains("would be merged"), "{question}");
+    assert_eq!(admin.show("Home")["folder"], "Home");
+
+    assert_eq!(send(&library, "POST", "/edit", &format!("{form}&confirmed=true")).status, 303);
+    assert_eq!(admin.show("Home")["folder"], "House");
+}

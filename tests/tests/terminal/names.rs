@@ -52,6 +52,10 @@ fn a_terminal_takes_loose_names_and_asks_before_a_change() {
 
     open(tools, "vsctl mv Family Home").shows(&["folder rename Family Home/Family", "exit 2"]);
 
+    let screen = open(tools, "vsctl folder rename Films Family");
+    answer(&screen, &["Family already exists; merge Films into it?"], "n");
+    screen.shows(&["exit 12"]);
+
     let screen = open(tools, "vsctl rm Family/");
     answer(&screen, &["is a folder with 2 videos", "continue?"], "y");
     screen.shows(&["exit 0"]);

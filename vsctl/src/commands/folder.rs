@@ -171,7 +171,13 @@ async fn rename(from: String, to: String, app: &App) -> anyhow::Result<()> {
     let request = v1::RenameFolderRequest { from, to, may_widen: false, dry_run: app.dry_run };
     if app.ui.asks() {
         let plan = v1::RenameFolderRequest { may_widen: true, dry_run: true, ..request.clone() };
-        let left = app.query_long_running(plan, rpc!(library.rename_folder)).await?.left;
+        let v1::RenameFolderResponse { left, merges, .. } =
+            app.query_long_running(plan, rpc!(library.rename_folder)).await?;
+        if merges {
+            let question =
+                format!("{} already exists; merge {} into it?", request.to, request.from);
+            app.ui.confirm(&sanitize(&question)).await?;
+        }
         if left > 0 {
             let videos = counted(left, "video");
             app.ui.confirm(&format!(
@@ -190,6 +196,12 @@ async fn rename(from: String, to: String, app: &App) -> anyhow::Result<()> {
     let videos = counted(renamed.moved, "video");
     let what = sanitize(&format!("{} to {}, with {videos}", request.from, request.to));
     app.report_change(&format!("rename {what}"), &format!("renamed {what}"));
+    if renamed.merges {
+        app.ui.message(&sanitize(&format!(
+            "  {} already exists, so the two folders become one",
+            request.to
+        )));
+    }
     if renamed.left > 0 {
         let left = counted(renamed.left, "video");
         app.ui.message(&format!("! not moved: {left} owned by other accounts"));

@@ -109,8 +109,10 @@ impl Library {
         let typed = FolderPath::of_tag(&request.from);
         let from = self.find_folder(caller, &typed).await?.ok_or_else(|| no_folder(&typed))?;
         let mut to = FolderPath::parse(&request.to)?;
+        let mut merges = false;
         if fold(to.as_str()) != fold(from.as_str()) {
             to = self.target_folder(caller, to.as_str()).await?;
+            merges = self.find_folder(caller, &to).await?.is_some();
         }
         check_not_nested(&from, &to)?;
 
@@ -156,7 +158,21 @@ impl Library {
                 update_ages_or_warn(&self.meta, AgeCause::Changed(step)).await;
             }
         }
-        Ok(plan.counts)
+        Ok(v1::RenameFolderResponse { merges, ..plan.counts })
+    }
+
+    /// Refuses to save a form for a folder that has gone since the form was shown. A restriction of its old path would protect
+    /// nothing.
+    #[boxed]
+    pub async fn check_folder_remains(&self, caller: &Caller, folder: &str) -> Result<(), Failure> {
+        if self.find_folder(caller, &FolderPath::of_tag(folder)).await?.is_some() {
+            return Ok(());
+        }
+        let what = format!(
+            "nothing was saved: the folder {folder} was renamed or emptied while you were editing"
+        );
+        Err(Failure::new(ErrorCode::Conflict, what)
+            .hint("find the folder under its new name, and edit it there"))
     }
 
     /// The existing folder that a typed path means, or else a new one. A mistake in case must not

@@ -84,8 +84,13 @@ pub(crate) async fn save(
         Ok(warnings) => show_saved(&gateway, &call, &form.to, &warnings).await,
         Err(refusal) if refusal.code == ErrorCode::NotConfirmed => {
             let back = folder_page(&form.folder);
-            Ok(Question::about_move(&refusal, &back)
-                .ask(&call, &FolderForm { confirmed: true, ..form }))
+            let question = Question {
+                title: "Save these changes?",
+                consequence: &refusal.what,
+                yes: "Yes, continue",
+                back: &back,
+            };
+            Ok(question.ask(&call, &FolderForm { confirmed: true, ..form }))
         }
         Err(failure) => {
             let form = form.rebased_on(&current_form(&gateway, &call, &form.folder).await?);
@@ -125,6 +130,7 @@ async fn apply(gateway: &Gateway, call: &Call, form: &FolderForm) -> Result<Vec<
         dry_run: false,
     });
 
+    library.check_folder_remains(&call.caller, &form.folder).await?;
     let before = current_form(gateway, call, &form.folder).await?;
     form.check_is_current(&before)?;
     let new_audience = if form.hashes() == before.shown { None } else { form.audience };
@@ -166,13 +172,19 @@ async fn consequences(
             let request = v1::RenameFolderRequest { may_widen, dry_run: true, ..request.clone() };
             library.rename_folder(call, request)
         };
-        let left = match plan(false).await {
+        let v1::RenameFolderResponse { left, merges, .. } = match plan(false).await {
             Err(refusal) if refusal.code == ErrorCode::NotConfirmed => {
                 consequences.push(refusal.what);
-                plan(true).await?.left
+                plan(true).await?
             }
-            planned => planned?.left,
+            planned => planned?,
         };
+        if merges {
+            consequences.push(format!(
+                "the folder {} already exists, so the two would be merged, which cannot be undone",
+                request.to
+            ));
+        }
         if left > 0 {
             let videos = counted(left, "video");
             consequences.push(format!(
