@@ -91,7 +91,9 @@ fn a_node_that_has_joined_late_and_rebuilt_its_state_keeps_no_words_either() {
     let late = cluster.add();
     await_found(cluster.node(late), PURGED[3], &purged);
 
-    // The node replaces a damaged state at its next start, and sets the old one aside.
+    // The node replaces a damaged state at its next start, and sets the old one aside. It must not be due for a round then.
+    let round = cluster.node(late).data_dir().join("erased");
+    poll_slowly("the node to catch up with the round", || round.exists().then_some(()));
     cluster.kill(late);
     let state = cluster.node(late).data_dir().join("meta/state");
     for file in files_below(&state)

@@ -15,7 +15,7 @@ use super::hiding::{H264_AAC, MARKER, SOURCE, make, write_with_markers};
 use crate::browsing::household::write;
 
 /// Without a worker, no renditions are made.
-const WITHOUT_WORKER: &str = "node.roles=metadata,storage,uploader";
+const WITHOUT_WORKER: &str = "node.roles=metadata,storage,uploader,gateway";
 
 fn has_marker(bytes: &[u8]) -> bool {
     // A part of it is enough, since packets may divide it.
@@ -49,7 +49,7 @@ impl<'a> Shared<'a> {
 
     fn get(&self, file: &str, headers: &[(&str, &str)]) -> Answer {
         let answer = self.library.ask("GET", &format!("{}/{file}", self.link.path()), headers, "");
-        assert!(matches!(answer.status, 200 | 206), "{file}: {}", answer.text());
+        assert!(matches!(answer.status, 200 | 206), "{file}: {} {}", answer.status, answer.text());
         answer
     }
 

@@ -47,7 +47,7 @@ pub(super) fn write_with_markers(file: &Path, rng: &mut Rng) {
         Some("mkv") => {
             let attached =
                 format!("-attach {cues} -metadata:s:t mimetype=application/octet-stream");
-            hide_in_matroska(make(&format!("{with_tracks} {attached}"), file), rng)
+            hide_in_matroska(make(&format!("{with_tracks} -c:s srt {attached}"), file), rng)
         }
         _ => hide_in_transport_stream(&make(&format!("{SOURCE} {common}"), file), rng),
     };

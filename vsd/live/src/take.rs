@@ -10,7 +10,6 @@ use tokio_stream::wrappers::ReceiverStream;
 use uuid::Uuid;
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::Ballot,
     sync::lock,
 };
 use vsd_base::system::wall_ms;

@@ -17,7 +17,7 @@ use super::{
 
 const PLACE: &[u8] = b"+48.8577+002.2950+035.000/";
 /// Stands for data that no rule knows.
-const SECRET: &[u8] = b"a secret of some camera";
+const SECRET: &[u8] = b"SECRET-DATA-FROM-CAMERA";
 /// A slice of H.264.
 const SLICE: &[u8] = b"\x65frames of the picture";
 /// An `avcC` without parameter sets, for units behind lengths of four bytes.
