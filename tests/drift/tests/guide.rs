@@ -65,6 +65,11 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsctl search --seen", "", End::Refused(6)),
     ("vsctl verify /media/card", "", End::Refused(9)),
     (
+        "vsctl duplicates -q",
+        "for _ in 1 2; do vsctl upload diary.mp4 --on-duplicate new; done; vsctl duplicates --wait",
+        End::Succeeds,
+    ),
+    (
         "vsd init --config /etc/vsd.toml --user vsd --join",
         "vsctl node token > join.token; cp join.token file",
         End::Succeeds,

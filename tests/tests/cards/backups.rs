@@ -70,6 +70,32 @@ fn a_backup_in_a_drawer_is_not_lost_but_a_deleted_one_is() {
 }
 
 #[test]
+fn a_file_that_a_backup_only_links_to_is_no_copy() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let Some(_usb) = Mount::disk(&tools.home().join("usb")) else { return };
+    upload_card(tools);
+    must(tools, "backup create usb/films");
+    must(tools, "verify card");
+
+    tools
+        .shell("mv usb/films/v-stack/files moved && ln -s $PWD/moved usb/films/v-stack/files")
+        .ok();
+    vsctl(tools, "verify card").exits(9);
+}
+
+#[test]
+fn the_purge_of_an_uncut_video_says_that_an_earlier_backup_may_have_it() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    upload_card(tools);
+    must(tools, "backup create films");
+    must(tools, "clip a --to 4 --replace --yes");
+
+    tools.vsctl(&["purge", "a (uncut)", "--dry-run"]).ok().says(&["a copy may remain"]);
+}
+
+#[test]
 fn a_volume_whose_disk_is_absent_is_away() {
     let node = Node::start(&[]);
     let tools = node.tools();
@@ -77,7 +103,8 @@ fn a_volume_whose_disk_is_absent_is_away() {
     upload_card(tools);
     let in_container = |line: &str| {
         tools.shell(&format!(
-            "mkdir -p volume && unshare --mount sh -c 'mount --bind usb volume && vsctl {line}'"
+            "mkdir -p volume && unshare --mount sh -c 'mount --bind usb volume && vsctl --endpoint {} {line}'",
+            node.addr()
         ))
     };
     in_container("backup create volume/films").ok();

@@ -261,17 +261,13 @@ fn a_trim_takes_the_subtitle_files_away_and_the_edit_page_removes_others() {
         &format!("purge --yes {}", text(&tools.ls(&["--filter", "status=trashed"])[0]["id"])),
     );
     let page = http::get(node.addr(), &format!("/edit/{id}")).expect("it answers").text();
-    let form = page
-        .split("/remove-file")
-        .find(|form| form.contains("Remove Party.dng"))
-        .expect("it has a button");
-    let field = |name: &str| {
-        form.split(&format!("name=\"{name}\" value=\""))
-            .nth(1)
-            .and_then(|rest| rest.split('"').next())
-    };
-    let [pack, offset] = ["pack", "offset"].map(|name| field(name).expect("the form has it"));
-    let body = format!("pack={pack}&offset={offset}&confirmed=true");
+    let hash = sha256(&tools.home().join("videos/Party.dng"));
+    assert!(
+        page.contains("Remove Party.dng")
+            && page.contains(&format!("name=\"sha256\" value=\"{hash}\"")),
+        "{page}"
+    );
+    let body = format!("sha256={hash}&confirmed=true");
     let headers = [("content-type", "application/x-www-form-urlencoded")];
     let removed = http::ask(
         node.addr(),
@@ -286,7 +282,7 @@ fn a_trim_takes_the_subtitle_files_away_and_the_edit_page_removes_others() {
     assert_eq!(kept_names(tools, &id), ["Party.nfo"]);
     must(tools, "download --folder Home --to back --as-uploaded");
     tools.shell("cat back/Party.nfo").ok().says(&["Party.nfo"]);
-    must(tools, &format!("restore {pack}"));
+    must(tools, &format!("restore {}", text(&tools.ls(&["--filter", "status=trashed"])[0]["id"])));
     assert_eq!(kept_names(tools, &id), ["Party.dng", "Party.nfo"]);
 }
 

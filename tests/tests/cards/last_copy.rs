@@ -68,8 +68,12 @@ impl Household {
         let memory = Mount::new(&at("memory"), "32M")?;
 
         let rng = Rng::seeded(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15));
+
+        // A disk is emptied only once the chunks of purged videos are freed.
+        let node = Node::start(&[]);
+        node.tools().configure(&[("drop.delay", "1s")]);
         Some(Self {
-            node: Node::start(&[]),
+            node,
             disks,
             memory,
             rng,

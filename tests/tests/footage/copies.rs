@@ -8,7 +8,7 @@ use vs_tests::{
     Cluster, Node, Tools, files_below,
     line::{must, vsctl},
     program,
-    secured::Library,
+    secured::{Library, typing},
     wait::wait_for,
 };
 
@@ -157,6 +157,9 @@ fn purging_all_that_is_offered_for_deletion_loses_nothing() {
     assert_eq!(listed(tools).len(), 8);
     assert_eq!(vsctl(tools, "duplicates -q").ok().out().trim(), repeated);
 
+    // The copies that remain are the last ones, so their removal is not suggested.
+    let removed = typing(tools, &["rm", "-"], &repeated).ok();
+    assert!(!removed.err.contains("vsctl rm"), "{}", removed.err);
     must(tools, &format!("purge {repeated} --yes"));
     assert_eq!(vsctl(tools, "duplicates -q").ok().out(), "");
     must(tools, "verify videos --copies 1");

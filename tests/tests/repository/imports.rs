@@ -19,7 +19,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("vsd/core/cluster/src", &["repair", "tier", "derive", "gc", "journal", "layout", "cluster"]),
     (
         "vsd/core/media/src",
-        &["location", "clip", "encode", "live", "rtmp", "packaging", "upload", "frames", "codec"],
+        &["redact", "clip", "encode", "live", "rtmp", "packaging", "upload", "frames", "codec"],
     ),
     ("vsd/core/catalog/src", &["videos", "search"]),
     (

@@ -616,7 +616,14 @@ fn a_link_gives_one_video_until_it_ends() {
     program::run(program::bare("ffprobe").args(probe).arg(format!("{}/master.m3u8", link.secret)))
         .ok()
         .says(&["=48"]);
-    assert_eq!(sha256_of(&get(&with_file, "/stream").body), sha256(&shared.path));
+
+    // The clip's number is in a box of free space, which a guest gets only with the location.
+    let with_location = share(&["--download", "--with-location"]);
+    assert_eq!(sha256_of(&get(&with_location, "/stream").body), sha256(&shared.path));
+    let mut blanked = get(&with_location, "/stream").body;
+    blanked.last_chunk_mut::<8>().expect("it ends with the number").fill(0);
+    assert_eq!(sha256_of(&get(&with_file, "/stream").body), sha256_of(&blanked));
+    ana.vsctl(&["share", "revoke", &with_location.id]).ok();
     let sideways = [
         format!("/../{}/stream", other.id),
         format!("/..%2f{}%2fstream", other.id),

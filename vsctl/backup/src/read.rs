@@ -2,9 +2,10 @@
 //!
 //! Invariant: an original is intact only if its record and all its bytes have just come from the disk or the bucket.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, os::unix::fs::MetadataExt, path::Path};
 
 use futures::{StreamExt, TryStreamExt, stream};
+use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -100,6 +101,19 @@ async fn read_original(backup: &Backup, original: Original) -> Result<SavedState
         return Ok(SavedState::NotSaved);
     };
 
-    backup.medium.refresh(&backup.root.join(&file.path)).await?;
+    let path = backup.root.join(&file.path);
+    if !backup.medium.is_bucket() && block_in_place(|| leads_elsewhere(&backup.root, &path)) {
+        return Ok(SavedState::NotSaved);
+    }
+
+    backup.medium.refresh(&path).await?;
     Ok(if backup.is_intact(file).await? { SavedState::Intact } else { SavedState::Damaged })
+}
+
+/// Whether a link or a mount takes a path out of its backup's folder. Only the hardware of that folder was judged.
+fn leads_elsewhere(root: &Path, path: &Path) -> bool {
+    let locate = |path: &Path| Some((path.canonicalize().ok()?, path.metadata().ok()?.dev()));
+    locate(root).zip(locate(path)).is_some_and(|((root, root_device), (path, device))| {
+        !path.starts_with(root) || device != root_device
+    })
 }

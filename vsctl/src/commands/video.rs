@@ -113,6 +113,9 @@ pub(crate) struct RmArgs {
     pub(crate) ids: Vec<String>,
     #[command(flatten)]
     pub(super) related: RelatedArgs,
+    /// Whether the ids were read from standard input.
+    #[arg(skip)]
+    pub(crate) are_ids_piped: bool,
 }
 
 /// Take videos out of the trash
@@ -201,7 +204,7 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
     .await;
 
     // This comes last, since a copy may be among the named videos.
-    if args.ids.iter().any(|id| id == "-") {
+    if args.are_ids_piped {
         open_copies::name_remaining(&trashed, app).await?;
     } else {
         open_copies::offer_to_trash(&trashed, "others can still watch it", app).await?;
@@ -234,7 +237,7 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
             planned.reclaim.as_ref().is_some_and(|reclaim| reclaim.may_remain_in_backup);
         let backups = match (planned.is_backed_up, planned.backups.is_empty()) {
             (false, _) if may_remain => "no backup is known to have it, but a copy may remain \
-                in one that is missing or damaged"
+                in one that is missing, damaged or older"
                 .to_owned(),
             (false, _) => "no backup is known to have it".to_owned(),
             (true, true) => "it stays in a backup until that is pruned".to_owned(),

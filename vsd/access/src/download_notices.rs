@@ -3,7 +3,7 @@
 use vs_wire::{TokenStatus, v1};
 use vsd_base::boxed;
 use vsd_core_state::access::caller::Caller;
-use vsd_library::videos::guest_copies::{DownloadForecast, DownloadForecaster};
+use vsd_library::videos::{guest_copies::DownloadForecaster, guest_copy_cache::DownloadForecast};
 
 use crate::service::AccessService;
 

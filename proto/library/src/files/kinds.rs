@@ -145,7 +145,8 @@ const DETAILS_EXTENSIONS: &str = "bif cue description nfo";
 const CAMERA_EXTENSIONS: &str =
     "3gf aae bim cif cpi gcsv gps gpx insp mhl modd moff moi nmea pgi ppn rmd scr sidecar xmp";
 /// The projects, cut lists, colour settings and waveforms of editing programs.
-const EDITOR_EXTENSIONS: &str = "aaf aep ale cdl cfa cube drp drt edl fcpxml gyroflow kdenlive llc mlt osp otio pek pkf prproj sfk veg xges";
+const EDITOR_EXTENSIONS: &str = "aaf aep ale cdl cfa cube drp drt edl fcpxml gyroflow \
+                                 kdenlive llc mlt osp otio pek pkf prproj sfk veg xges";
 
 /// Whether the extension is that of subtitles in any format.
 #[must_use]

@@ -49,8 +49,8 @@ pub struct Pack {
     /// Empty for the files of a folder, which belong to their uploader. A purged video stays here, since a restore
     /// brings it back under the same id.
     pub videos: BTreeSet<VideoId>,
-    /// Whether the files go with the uncut video when it is trimmed. These are proxies and thumbnails, and the subtitle files that a
-    /// trim has set apart.
+    /// Whether the files go with the uncut video when it is trimmed. These are proxies and thumbnails, and the subtitle files
+    /// that a trim has set apart.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_previews: bool,
 }

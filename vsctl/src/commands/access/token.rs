@@ -315,13 +315,17 @@ pub(super) async fn ls(args: &LsArgs, links: bool, app: &App) -> anyhow::Result<
 
 /// Says which links give downloads that differ from the originals. Links with the same notice share a line.
 fn report_download_notices(links: &[v1::TokenInfo], app: &App) {
+    const IDS_PER_NOTICE: usize = 5;
+
     let mut ids_by_notice: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for link in links.iter().filter(|link| !link.download_notice.is_empty()) {
         ids_by_notice.entry(&link.download_notice).or_default().push(&link.id);
     }
 
     for (notice, ids) in &ids_by_notice {
-        app.ui.message(&sanitize(&format!("! {}: {notice}", ids.join(", "))));
+        for some in ids.chunks(IDS_PER_NOTICE) {
+            app.ui.message(&sanitize(&format!("! {}: {notice}", some.join(", "))));
+        }
     }
     if !ids_by_notice.is_empty() {
         app.ui.message(

@@ -8,6 +8,7 @@ use futures::{StreamExt, stream};
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
+    hash::Hash,
     id::{UploadId, VideoId},
     manifest::TrackKind,
 };
@@ -40,6 +41,7 @@ impl Clipper {
         call: &Call,
         video: &VideoRecord,
     ) -> Result<(), Failure> {
+        let _turn = self.repacking.lock().await;
         let state = self.uploader.meta().read().await?;
         for (record, pack) in packs_that_stay(&state.view(), video.id)? {
             let (subtitles, others): (Vec<_>, Vec<_>) =
@@ -63,37 +65,47 @@ impl Clipper {
         Ok(())
     }
 
-    /// Removes the kept file at `offset` of one of a video's packs. The whole pack moves to the trash, from where it can be
-    /// restored, and a new pack keeps its other files.
+    /// Removes the kept files with this hash from a video. Each pack with one moves to the trash, from where it can be restored,
+    /// and a new pack keeps its other files.
     #[boxed]
     pub async fn remove_kept_file(
         &self,
         call: &Call,
         video: &str,
-        pack: VideoId,
-        offset: u64,
+        sha256: Hash,
     ) -> Result<(), Failure> {
+        // Of two removals at once, each would write a pack that has the other's file.
+        let _turn = self.repacking.lock().await;
+
         let state = self.uploader.meta().read().await?;
         let video = find_own_video(&state.view(), &call.caller, video)?;
-        let is_removed = |file: &KeptFile| matches!(file.content, Content::Part(extent) if extent.offset == offset);
-
-        let record = state.view().packs_of(video.id)?.into_iter().find(|record| {
-            record.id == pack
-                && record.trashed.is_none()
-                && record.kept_files().iter().any(is_removed)
+        let is_removed = |file: &KeptFile| matches!(file.content, Content::Part(extent) if extent.sha256 == sha256);
+        let mut records = state.view().packs_of(video.id)?;
+        records.retain(|record| {
+            record.trashed.is_none() && record.kept_files().iter().any(is_removed)
         });
-        let record = record.ok_or_else(|| {
-            Failure::new(ErrorCode::NotFound, "the video no longer has this file")
-        })?;
+        if records.is_empty() {
+            return Err(Failure::new(ErrorCode::NotFound, "the video no longer has this file"));
+        }
 
-        // The dry run refuses a pack that also belongs to a video which the caller may not edit.
-        let name = pack.to_string();
-        self.library.change(call, &name, Change::Trash, true).await?;
+        for record in records {
+            // The dry run refuses a pack that also belongs to a video which the caller may not edit.
+            let name = record.id.to_string();
+            self.library.change(&call.repeatable(), &name, Change::Trash, true).await?;
 
-        let others = record.kept_files().iter().filter(|file| !is_removed(file)).cloned().collect();
-        self.write_pack(call, &video, &record, record.pack().cloned().unwrap_or_default(), others)
+            let others =
+                record.kept_files().iter().filter(|file| !is_removed(file)).cloned().collect();
+            self.write_pack(
+                call,
+                &video,
+                &record,
+                record.pack().cloned().unwrap_or_default(),
+                others,
+            )
             .await?;
-        self.library.change(call, &name, Change::Trash, false).await.map(drop)
+            self.library.change(&call.repeatable(), &name, Change::Trash, false).await?;
+        }
+        Ok(())
     }
 
     /// Stores some `files` of the pack `source` as a new pack, with the same owner, folder and redundancy.

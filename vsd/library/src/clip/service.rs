@@ -5,7 +5,7 @@ use std::sync::{
     atomic::{AtomicU64, Ordering::Relaxed},
 };
 
-use tokio::sync::Semaphore;
+use tokio::sync::{Mutex, Semaphore};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{UploadId, VideoId},
@@ -48,6 +48,8 @@ pub struct Clipper {
     pub(super) running_uploads: ConcurrencyLimit<UploadId>,
     /// Bounds the memory for the indexes of originals, which dry runs read too.
     pub(super) index_turns: Semaphore,
+    /// Held while the packs of a video are replaced by others.
+    pub(super) repacking: Mutex<()>,
     pub(super) clips_made: AtomicU64,
     pub(super) contents_replaced: AtomicU64,
 }
@@ -104,6 +106,7 @@ impl Clipper {
             running: ConcurrencyLimit::new(CLIPS_MAX),
             running_uploads: ConcurrencyLimit::new(1),
             index_turns: Semaphore::new(INDEXES_MAX),
+            repacking: Mutex::default(),
             clips_made: 0.into(),
             contents_replaced: 0.into(),
         })

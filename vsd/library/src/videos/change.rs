@@ -415,7 +415,11 @@ impl Library {
 
         let backups = view.notes()?.backups;
         let was_saved = !view.backups_that_saved(record, &backups)?.is_empty();
-        reclaim.may_remain_in_backup = was_saved && !video.is_backed_up;
+
+        // An uncut video gets a new id in the trash, so a backup may have its file under the id of the trimmed one.
+        let has_run_since = backups.iter().any(|backup| backup.run_ms >= Some(record.created_ms));
+        let may_be_saved = was_saved || (record.trashed.is_some() && has_run_since);
+        reclaim.may_remain_in_backup = may_be_saved && !video.is_backed_up;
         Ok(v1::Video { reclaim: Some(reclaim), ..video })
     }
 }

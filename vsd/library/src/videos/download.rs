@@ -18,7 +18,7 @@ use vsd_core_media::{
 use vsd_core_state::access::caller::Caller;
 
 use super::{
-    guest_copies::GuestCopy,
+    guest_copy_cache::GuestCopy,
     media::{ByteStream, Media},
 };
 

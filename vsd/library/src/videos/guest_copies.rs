@@ -7,8 +7,7 @@ use std::{sync::Arc, time::Duration};
 
 use bytes::Bytes;
 use futures::{FutureExt, TryStreamExt};
-use moka::future::Cache;
-use tokio::{sync::Semaphore, task::block_in_place, time::Instant};
+use tokio::{task::block_in_place, time::Instant};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -18,94 +17,24 @@ use vs_core::{
 use vsd_base::boxed;
 use vsd_core_media::{
     clip::plan::clipped_streams,
-    redact::{Blanks, RedactError, Substitute, find_blanks},
+    redact::{RedactError, Substitute, find_blanks},
 };
 use vsd_core_state::access::caller::Caller;
 
-use super::{media::Media, reader::NodeReader, service::Library};
+use super::{
+    guest_copy_cache::{DownloadForecast, GuestCopy},
+    media::Media,
+    reader::NodeReader,
+    service::Library,
+};
 
 /// Part of the identity of a guest's copy. Raise it when the same file gives other bytes, so that no client resumes a download
 /// with them.
 const RULES_VERSION: u8 = 1;
-const CACHE_BYTES: u64 = 256 << 20;
-/// What an entry of the cache costs beside its content.
-const ENTRY_BYTES: usize = 1 << 10;
-/// How many files a node checks at a time. Each check reads as fast as the disks allow.
-const CHECKS_MAX: usize = 4;
 
 /// How long the creation or the listing of links waits for checks, and how many bytes of files it may start to check.
 const FORECAST_TIMEOUT: Duration = Duration::from_secs(5);
 const FORECAST_BYTES_MAX: u64 = 1 << 30;
-
-/// What a guest gets instead of an original.
-#[derive(Debug)]
-pub(super) enum GuestCopy {
-    /// The original with these ranges overwritten. Without any, it is identical.
-    Redacted(Blanks),
-    Substitute(Substitute),
-    /// The original cannot be redacted for this reason, and there are no tracks for a substitute.
-    Refused(&'static str),
-}
-
-/// How a guest's download of a video compares with its original.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum DownloadForecast {
-    Identical,
-    Redacted,
-    Substitute,
-    Refused,
-    /// The file has not been checked yet.
-    Unknown,
-}
-
-impl GuestCopy {
-    pub(super) fn substitute(&self) -> Option<&Substitute> {
-        if let Self::Substitute(substitute) = self { Some(substitute) } else { None }
-    }
-
-    /// Returns what is overwritten, or the refusal that a guest gets.
-    pub(super) fn blanks(&self) -> Result<&Blanks, Failure> {
-        match self {
-            Self::Redacted(blanks) => Ok(blanks),
-            Self::Substitute(substitute) => Ok(substitute.blanks()),
-            Self::Refused(why) => Err(RedactError::Unrecognised(why).into_failure()),
-        }
-    }
-
-    fn forecast(&self) -> DownloadForecast {
-        match self {
-            Self::Redacted(blanks) if blanks.is_empty() => DownloadForecast::Identical,
-            Self::Redacted(_) => DownloadForecast::Redacted,
-            Self::Substitute(_) => DownloadForecast::Substitute,
-            Self::Refused(_) => DownloadForecast::Refused,
-        }
-    }
-
-    fn memory_bytes(&self) -> usize {
-        match self {
-            Self::Redacted(blanks) => blanks.memory_bytes(),
-            Self::Substitute(substitute) => substitute.memory_bytes(),
-            Self::Refused(_) => 0,
-        }
-    }
-}
-
-/// The copies that this node has worked out, by [`Media::guest_copy_id`].
-#[derive(Debug)]
-pub(super) struct GuestCopies {
-    cache: Cache<Hash, Arc<GuestCopy>>,
-    check_slots: Semaphore,
-}
-
-impl Default for GuestCopies {
-    fn default() -> Self {
-        let cache =
-            Cache::builder().max_capacity(CACHE_BYTES).weigher(|_, copy: &Arc<GuestCopy>| {
-                (ENTRY_BYTES + copy.memory_bytes()).try_into().unwrap_or(u32::MAX)
-            });
-        Self { cache: cache.build(), check_slots: Semaphore::new(CHECKS_MAX) }
-    }
-}
 
 impl Media {
     /// Identifies the bytes of a guest's copy. A substitute changes with the tracks, although the original stays.

@@ -22,6 +22,7 @@ pub mod find;
 pub mod folder_viewers;
 pub(crate) mod folders;
 pub mod guest_copies;
+pub mod guest_copy_cache;
 mod healable;
 mod known_files;
 pub mod list;

@@ -45,7 +45,7 @@ use vsd_core_state::{
 };
 use vsd_store::storage::store::ChunkStore;
 
-use super::{guest_copies::GuestCopies, service::Library};
+use super::{guest_copy_cache::GuestCopies, service::Library};
 
 /// How long a reader waits for a part of a manifest.
 const MANIFEST_TIMEOUT: Duration = Duration::from_secs(10);

@@ -427,6 +427,9 @@ impl OfflineState {
     }
 }
 
+/// Where the damaged database is kept until the next one is damaged, or until the next round of erasure.
+pub(super) const DAMAGED: &str = "damaged";
+
 /// Reads which generation is current. Returns `None` if there is no pointer file.
 pub(crate) fn read_pointer(root: &Path) -> Result<Option<Pointer>, OpenError> {
     let path = root.join(POINTER);

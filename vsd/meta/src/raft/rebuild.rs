@@ -12,16 +12,13 @@ use vsd_core_state::meta::View;
 use super::{
     database::{OpenError, sync_dir},
     generation::{
-        Generation, OfflineState, Pointer, generation_folder, read_pointer, remove_dir_if_exists,
-        write_pointer,
+        DAMAGED, Generation, OfflineState, Pointer, generation_folder, read_pointer,
+        remove_dir_if_exists, write_pointer,
     },
     log::OfflineLog,
     snapshot_file,
     types::LogId,
 };
-
-/// Where the damaged database is kept until the next one is damaged, or until the next round of erasure.
-pub(super) const DAMAGED: &str = "damaged";
 
 /// Replaces a state that is damaged, or that ends before the log begins, by a snapshot or a new
 /// one. Raft then applies the log again. A damaged log is not handled here: opening it reports the

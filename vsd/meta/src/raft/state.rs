@@ -46,11 +46,10 @@ use vsd_core_state::meta::{Command, table::Response};
 use super::{
     database::{OpenError, sync_dir},
     generation::{
-        BATCH_ENTRIES, CHECKPOINT, Durability, Generation, LAST_WALL_MS, Pointer, StateError,
-        StateRead, generation_folder, open_generation, read_pointer, read_snapshot_meta,
-        remove_dir_if_exists, remove_others, trace, write_pointer,
+        BATCH_ENTRIES, CHECKPOINT, DAMAGED, Durability, Generation, LAST_WALL_MS, Pointer,
+        StateError, StateRead, generation_folder, open_generation, read_pointer,
+        read_snapshot_meta, remove_dir_if_exists, remove_others, trace, write_pointer,
     },
-    rebuild::DAMAGED,
     snapshots::{SnapshotError, SnapshotStore},
     types::{LogEntry, LogId, Membership, Snapshot, SnapshotMeta, TypeConfig},
 };

@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, ops::Range};
 use bytes::{Bytes, BytesMut};
 use itertools::Itertools;
 
-use super::RedactError;
+use super::error::RedactError;
 
 /// The most ranges that are overwritten in one file. A camcorder that adds notes to 60 frames a second reaches it in 9 hours.
 const BLANKS_MAX: usize = 2_000_000;

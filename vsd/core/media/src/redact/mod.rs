@@ -10,6 +10,7 @@
 //! Invariant: no picture or audio is blanked. A file whose picture or audio is not recognised is not redacted at all.
 
 mod blanks;
+mod error;
 mod matroska;
 mod mp4;
 mod mpegts;
@@ -23,50 +24,15 @@ mod tests;
 mod units;
 mod window;
 
-use vs_core::error::{ErrorCode, Failure};
-
 pub use self::{
     blanks::Blanks,
+    error::RedactError,
     stored::{FragmentRedactor, redacted_init},
     substitute::{Substitute, SubstitutePart},
     subtitles::without_telemetry,
     window::ReadRange,
 };
 use self::{blanks::BlanksBuilder, window::Window};
-
-/// Why a file cannot be redacted.
-#[derive(Debug)]
-pub enum RedactError {
-    /// A read failed, and may succeed later.
-    Unreadable(Failure),
-    /// The reason, as a clause about the file, such as "its index is damaged".
-    Unrecognised(&'static str),
-}
-
-impl RedactError {
-    /// Returns the error for a guest who gets nothing because of this.
-    #[must_use]
-    pub fn into_failure(self) -> Failure {
-        match self {
-            Self::Unreadable(failure) => failure,
-            Self::Unrecognised(why) => {
-                Failure::new(ErrorCode::Denied, "this link cannot download the file")
-                    .because(format!("the file may tell where it was recorded, and {why}"))
-                    .hint("ask for a link that includes the location")
-            }
-        }
-    }
-}
-
-impl From<Failure> for RedactError {
-    fn from(failure: Failure) -> Self {
-        Self::Unreadable(failure)
-    }
-}
-
-const DAMAGED: RedactError = RedactError::Unrecognised("it is damaged or cut off");
-const UNKNOWN_CODEC: RedactError =
-    RedactError::Unrecognised("its picture or audio has a codec that cannot be checked");
 
 /// Returns what must be overwritten in a file. `container` is ffprobe's name of its format. This may read the whole file.
 ///

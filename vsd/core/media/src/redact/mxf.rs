@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 
 use super::{
-    DAMAGED, RedactError, UNKNOWN_CODEC,
     blanks::{BlanksBuilder, big_endian, index_of, offset_in},
+    error::{DAMAGED, RedactError, UNKNOWN_CODEC},
     tags::{is_harmless_value, is_harmless_xmp},
     units::NalCodec,
     window::{BLOCK_BYTES, Window},

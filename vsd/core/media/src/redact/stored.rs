@@ -10,8 +10,8 @@ use vs_core::{
 };
 
 use super::{
-    RedactError,
     blanks::{BlanksBuilder, offset_in},
+    error::RedactError,
     units::{FrameFormat, NalCodec},
 };
 

@@ -9,8 +9,8 @@ use futures::stream::BoxStream;
 use vs_core::{error::Failure, manifest::Track};
 
 use super::{
-    RedactError,
     blanks::{Blanks, BlanksBuilder, index_of},
+    error::RedactError,
     stored::{redact_init, redacted_init},
 };
 use crate::{

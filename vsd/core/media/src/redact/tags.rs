@@ -85,12 +85,16 @@ pub(super) fn has_position_mark(text: &[u8]) -> bool {
     POSITION_MARKS.iter().any(|mark| contains(text, mark))
 }
 
-/// Whether the text has two numbers with four or more decimals, such as `+48.8577+002.2950`.
+/// Whether the text has two numbers with four or more decimals, as in `+48.8577+002.2950` or `48,8577 2,2950`, or two with
+/// degrees and minutes, as in `48°51'N 2°17'E`.
 fn has_coordinates(text: &[u8]) -> bool {
-    let is_precise = |number: &&[u8]| {
-        number[0].is_ascii_digit()
-            && number[1] == b'.'
-            && number[2..].iter().all(u8::is_ascii_digit)
+    let is_coordinate = |part: &&[u8]| match part {
+        [b'0'..=b'9', b'.' | b',', decimals @ ..] => decimals.iter().all(u8::is_ascii_digit),
+        // The degree sign has two bytes in UTF-8, and one in Latin-1.
+        [b'0'..=b'9', 0xc2, 0xb0, minutes @ ..] | [b'0'..=b'9', 0xb0, minutes @ ..] => {
+            matches!(minutes, [b'0'..=b'9', ..] | [b' ', b'0'..=b'9', ..])
+        }
+        _ => false,
     };
-    text.windows(6).filter(is_precise).count() >= 2
+    text.windows(6).filter(is_coordinate).count() >= 2
 }

@@ -7,8 +7,8 @@ use futures::future::BoxFuture;
 use vs_core::error::Failure;
 
 use super::{
-    RedactError,
     blanks::{BlanksBuilder, index_of},
+    error::RedactError,
 };
 
 /// How much is read at a time.

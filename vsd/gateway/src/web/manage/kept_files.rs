@@ -18,7 +18,6 @@ use vsd_base::{
     },
 };
 
-use super::edit::own_video;
 use crate::{
     state::Shared,
     web::parts::forms::{Fields, Question, hidden_fields},
@@ -27,10 +26,8 @@ use crate::{
 #[derive(Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(default)]
 pub(crate) struct KeptFileForm {
-    /// The id of the pack that stores the file.
-    pack: String,
-    /// Where the file begins in its pack.
-    offset: u64,
+    /// The SHA-256 of the file, in hexadecimal.
+    sha256: String,
     /// The file's name, for the question.
     name: String,
     confirmed: bool,
@@ -52,12 +49,8 @@ pub(super) fn list(video: &str, files: &[v1::StoredFile]) -> Markup {
 fn line_of(video: &str, file: &v1::StoredFile, extent: Extent) -> Markup {
     let path = KeptPath::new(&file.path);
     let name = KeptPath::new(path.name()).to_string();
-    let form = KeptFileForm {
-        pack: file.holder.clone(),
-        offset: extent.offset,
-        name: name.clone(),
-        confirmed: false,
-    };
+    let form =
+        KeptFileForm { sha256: extent.sha256.to_string(), name: name.clone(), confirmed: false };
     html! {
         li {
             a href={ "/videos/" (video) "/files/" (extent.sha256) } title=(path) { bdi { (name) } }
@@ -78,18 +71,19 @@ pub(crate) async fn remove(
     InPath(name): InPath,
     Fields(form): Fields<KeptFileForm>,
 ) -> Reply {
-    let video = own_video(&gateway, &call, &name).await?.id;
+    let video = gateway.library().find(&call.caller, &name).await?.id.to_string();
     let back = &format!("/edit/{video}#kept");
     if !form.confirmed {
         let consequence = &format!(
-            "the file {} moves to the trash, also for other videos that share it. It may be your only copy",
+            "the file {} and any identical one move to the trash, also for other videos that share them. It may be your only copy",
             form.name
         );
         let question = Question { title: "Remove this file?", consequence, yes: "Remove", back };
         return Ok(question.ask(&call, &KeptFileForm { confirmed: true, ..form }));
     }
 
-    let pack = form.pack.parse().map_err(|_| invalid("`pack` must be a whole id"))?;
-    gateway.clipper().remove_kept_file(&call, &video, pack, form.offset).await?;
+    let sha256 =
+        form.sha256.parse().map_err(|_| invalid("`sha256` must be 64 hexadecimal digits"))?;
+    gateway.clipper().remove_kept_file(&call, &video, sha256).await?;
     Ok(Redirect::to(back).into_response())
 }

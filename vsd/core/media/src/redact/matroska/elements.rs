@@ -41,7 +41,10 @@ impl Element {
     /// A segment or a cluster may have an unknown length, and then reaches to `limit`.
     pub(super) fn parse(start: u64, bytes: &[u8], limit: u64) -> Option<Self> {
         let id_bytes = bytes.first()?.leading_zeros() as usize + 1;
-        let (id, rest) = bytes.split_at_checked(id_bytes).filter(|_| id_bytes <= 4)?;
+        if id_bytes > 4 {
+            return None;
+        }
+        let (id, rest) = bytes.split_at_checked(id_bytes)?;
         let id = big_endian(id);
         let (length, rest) = split_number(rest)?;
         let content_start = start + offset_in(bytes, rest);

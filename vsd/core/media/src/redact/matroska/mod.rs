@@ -15,8 +15,8 @@ use self::{
     tracks::{Content, Track},
 };
 use super::{
-    DAMAGED, RedactError, UNKNOWN_CODEC,
     blanks::{BlanksBuilder, contains},
+    error::{DAMAGED, RedactError, TOO_MANY_PARTS, UNKNOWN_CODEC},
     subtitles::Cue,
     tags::{is_harmless_value, is_harmless_xmp, is_known_name},
     window::Window,
@@ -88,7 +88,7 @@ pub(super) async fn redact(
         at = if step == Step::Enter { element.content.start } else { element.content.end };
 
         if walk.cues.len() + walk.checksums.len() > REMEMBERED_MAX {
-            return Err(RedactError::Unrecognised("it has too many parts to be checked"));
+            return Err(TOO_MANY_PARTS);
         }
     }
 

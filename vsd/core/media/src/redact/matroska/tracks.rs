@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use super::elements::{Element, find, id};
 use crate::redact::{
-    DAMAGED, RedactError, UNKNOWN_CODEC,
     blanks::{BlanksBuilder, big_endian},
+    error::{DAMAGED, RedactError, UNKNOWN_CODEC},
     subtitles::CueCounts,
     units::{FrameFormat, NalCodec},
 };

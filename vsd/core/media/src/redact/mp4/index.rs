@@ -8,18 +8,24 @@ use vs_core::media::{
 };
 
 use super::{
-    TOO_MANY_PARTS,
     placed::{Placed, free},
     sample_entry::{self, Content},
     tags,
 };
 use crate::{
     clip::source_track::{field_after_dates, sample_ranges},
-    redact::{DAMAGED, RedactError, blanks::BlanksBuilder, subtitles::CueCounts},
+    redact::{
+        blanks::BlanksBuilder,
+        error::{DAMAGED, RedactError, TOO_MANY_PARTS},
+        subtitles::CueCounts,
+    },
 };
 
 /// The most samples in a file. These are 20 hours at 60 frames a second, with their audio.
 const SAMPLES_MAX: usize = 8_000_000;
+
+/// Where the name is in an `hdlr` box.
+const HANDLER_NAME: Range<usize> = 24..usize::MAX;
 
 /// For each box that only groups others, the kinds of boxes that it may contain. Tags and sample entries have their own rules.
 const STRUCTURE: [(&[u8; 4], &str); 14] = [
@@ -193,5 +199,7 @@ fn redact_child(group: Placed<'_>, child: Placed<'_>, blanks: &mut BlanksBuilder
         tags::redact(child, blanks);
     } else if allowed_in(child).is_some() {
         redact_group(child, blanks);
+    } else if &child.kind == b"hdlr" {
+        child.redact_name(HANDLER_NAME, blanks);
     }
 }

@@ -11,18 +11,21 @@ mod tags;
 
 use std::ops::Range;
 
+use uuid::{Uuid, fmt::Hyphenated};
 use vs_core::media::boxes::BoxHeader;
 
 use self::{
     index::Index,
     placed::{Placed, free},
 };
-use super::{DAMAGED, RedactError, blanks::BlanksBuilder, window::Window};
+use super::{
+    blanks::BlanksBuilder,
+    error::{DAMAGED, RedactError, TOO_MANY_PARTS},
+    window::Window,
+};
 
 /// The most `mdat` boxes in a file. A fragmented file has one for each fragment.
 const DATA_BOXES_MAX: usize = 2_000_000;
-const TOO_MANY_PARTS: RedactError =
-    RedactError::Unrecognised("it has too many parts to be checked");
 
 pub(super) async fn redact(
     file: &mut Window<'_>,
@@ -43,6 +46,7 @@ pub(super) async fn redact(
             b"moov" | b"moof" if length > left => return Err(DAMAGED),
             // What does not fit into the file is no box, but a trailer.
             _ if length > left || header.kind == [0; 4] => break,
+            b"free" if is_mark_of_clip(file, content.clone()).await? => {}
             b"free" | b"skip" | b"wide" => file.zero(content.clone(), blanks).await?,
             b"ftyp" | b"styp" | b"sidx" | b"ssix" | b"prft" => {}
             b"moov" | b"moof" | b"mfra" | b"meta" | b"uuid" => {
@@ -62,6 +66,12 @@ pub(super) async fn redact(
     file.zero(start..file.file_bytes, blanks).await?;
 
     samples::redact(file, index, &data, blanks).await
+}
+
+/// Whether free space holds only the random id that V-Stack writes into each of its clips.
+async fn is_mark_of_clip(file: &mut Window<'_>, content: Range<u64>) -> Result<bool, RedactError> {
+    Ok(content.end - content.start == Hyphenated::LENGTH as u64
+        && Uuid::try_parse_ascii(&file.get(content).await?).is_ok())
 }
 
 async fn header_at(file: &mut Window<'_>, start: u64) -> Result<Option<BoxHeader>, RedactError> {

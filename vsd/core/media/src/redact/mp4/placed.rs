@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use vs_core::media::boxes::BoxHeader;
 
-use crate::redact::blanks::BlanksBuilder;
+use crate::redact::{blanks::BlanksBuilder, tags::is_harmless_value};
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Placed<'a> {
@@ -53,6 +53,15 @@ impl<'a> Placed<'a> {
 
         blanks.zero(self.content_start + at as u64, &self.content[at..]);
         children
+    }
+
+    /// Blanks the name that this box has among its fields, if it tells a position.
+    pub(super) fn redact_name(self, field: Range<usize>, blanks: &mut BlanksBuilder) {
+        let name =
+            self.content.get(field.start..field.end.min(self.content.len())).unwrap_or_default();
+        if !is_harmless_value(name) {
+            blanks.zero(self.content_start + field.start as u64, name);
+        }
     }
 
     pub(super) fn free(self, blanks: &mut BlanksBuilder) {

@@ -1,11 +1,13 @@
 //! Recognises a track by the description of its samples, which is in its `stsd` box.
 
+use std::ops::Range;
+
 use vs_core::media::boxes::{AUDIO_ENTRY_BYTES, VISUAL_ENTRY_BYTES, boxes, find, u32_at};
 
 use super::placed::Placed;
 use crate::redact::{
-    DAMAGED, RedactError, UNKNOWN_CODEC,
     blanks::{BlanksBuilder, offset_in},
+    error::{DAMAGED, RedactError, UNKNOWN_CODEC},
     units::{FrameFormat, NalCodec},
 };
 
@@ -82,6 +84,9 @@ pub(super) fn redact(
 }
 
 fn redact_video(entry: Placed<'_>, blanks: &mut BlanksBuilder) -> Result<Content, RedactError> {
+    const COMPRESSOR_NAME: Range<usize> = 42..74;
+    entry.redact_name(COMPRESSOR_NAME, blanks);
+
     let mut format = None;
     for child in entry.children(VISUAL_ENTRY_BYTES, blanks) {
         let codec = match &child.kind {

@@ -9,8 +9,8 @@ use super::{
     sample_entry::Content,
 };
 use crate::redact::{
-    DAMAGED, RedactError, UNKNOWN_CODEC,
     blanks::{BlanksBuilder, big_endian, index_of},
+    error::{DAMAGED, RedactError, UNKNOWN_CODEC},
     subtitles::Cue,
     tags::is_harmless_value,
     window::Window,
@@ -71,7 +71,7 @@ pub(super) async fn redact(
                     };
                     track.cues.add(cue);
                     if cue == Cue::Withheld {
-                        blanks.fill(range.clone(), b"\0");
+                        blank_cue(range, blanks);
                     }
                 }
                 Content::Frames | Content::Auxiliary => {}
@@ -84,6 +84,17 @@ pub(super) async fn redact(
     }
 
     remove_telemetry(&index, blanks)
+}
+
+/// Replaces a cue by spaces. Decoders would take zeros behind an empty text for a damaged style.
+fn blank_cue(sample: &Range<u64>, blanks: &mut BlanksBuilder) {
+    match (sample.end - sample.start).checked_sub(2).and_then(|bytes| u16::try_from(bytes).ok()) {
+        Some(length) => {
+            blanks.write(sample.start, &length.to_be_bytes());
+            blanks.fill(sample.start + 2..sample.end, b" ");
+        }
+        None => blanks.fill(sample.clone(), b"\0"),
+    }
 }
 
 /// Removes the text tracks whose cues have turned out to be telemetry.

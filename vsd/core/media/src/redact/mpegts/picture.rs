@@ -2,10 +2,10 @@
 
 use memchr::memmem;
 
-use super::Packet;
+use super::packet::Packet;
 use crate::redact::{
-    DAMAGED, RedactError,
     blanks::{BlanksBuilder, index_of},
+    error::{DAMAGED, RedactError},
     units::NalCodec,
     window::{PART_BYTES_MAX, TOO_LARGE},
 };

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use super::Packet;
-use crate::redact::{RedactError, blanks::BlanksBuilder, tags::is_harmless_value, units::NalCodec};
+use super::packet::Packet;
+use crate::redact::{
+    blanks::BlanksBuilder, error::RedactError, tags::is_harmless_value, units::NalCodec,
+};
 
 const PROGRAMME_LIST: u8 = 0x00;
 const PROGRAMME_MAP: u8 = 0x02;

@@ -88,8 +88,20 @@ fn an_iphone_loses_its_location_and_keeps_its_other_tags() {
 }
 
 #[test]
-fn coordinates_in_a_comment_are_removed() {
-    assert_removed("mov", &mp4(b"", &[&boxed(b"udta", &[&boxed(b"\xa9cmt", &[PLACE])])]), PLACE);
+fn coordinates_in_a_comment_or_a_name_are_removed() {
+    for place in [PLACE, b"48,8577 2,2950", "48°51'27\"N 2°17'42\"E".as_bytes()] {
+        assert_removed(
+            "mov",
+            &mp4(b"", &[&boxed(b"udta", &[&boxed(b"\xa9cmt", &[place])])]),
+            place,
+        );
+    }
+    let handler = [b"tmcd", &[0; 12][..], PLACE].concat();
+    assert_removed(
+        "mov",
+        &mp4(b"1234", &[&track(&handler, &boxed(b"tmcd", &[]), FRAME_BYTES, 4)]),
+        PLACE,
+    );
 }
 
 #[test]

@@ -69,7 +69,9 @@ proptest! {
         };
 
         let mut redactor = FragmentRedactor::new(&mp4::init(Some(&format), None)).expect("it is valid").expect("it has units");
-        let slices = Vec::from_iter(fragment(NOTES).chunks(slice_bytes).flat_map(|slice| redactor.push(slice).expect("it is valid")));
+        let track = fragment(NOTES);
+        let redact = |slice| redactor.push(slice).expect("it is valid");
+        let slices = Vec::from_iter(track.chunks(slice_bytes).flat_map(redact));
 
         let erased = [&b"\x06\xfe\x20"[..], &[0xff; 0x20], b"\x80"].concat();
         prop_assert_eq!(slices.concat(), fragment(&erased));
