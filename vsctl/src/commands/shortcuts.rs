@@ -156,7 +156,7 @@ async fn trash_command(
 
     let ids = rest.to_vec();
     match Verb::of(first, rest.first(), app).await? {
-        None => Ok(VideoCommand::Rm(RmArgs { ids: words, related })),
+        None => Ok(VideoCommand::Rm(RmArgs { ids: words, related, are_ids_piped: false })),
         Some(Verb::List) => Ok(VideoCommand::Ls(LsArgs::in_trash(ids))),
         Some(Verb::Remove) => {
             Err(Failure::new(ErrorCode::Invalid, format!("`trash {first}` is not supported"))
@@ -165,7 +165,7 @@ async fn trash_command(
         }
         Some(_) if ids.is_empty() => Err(Failure::new(ErrorCode::Invalid, "no video specified")
             .hint(format!("vsctl trash {first} ID…"))),
-        Some(Verb::Add) => Ok(VideoCommand::Rm(RmArgs { ids, related })),
+        Some(Verb::Add) => Ok(VideoCommand::Rm(RmArgs { ids, related, are_ids_piped: false })),
         Some(Verb::Restore) => Ok(VideoCommand::Restore(RestoreArgs { ids, related })),
     }
 }

@@ -98,11 +98,11 @@ impl Mount {
 
         // The source is `//HOST/SHARE` or `[USER@]HOST:PATH`, with an IPv6 address in brackets.
         let source = self.source.trim_start_matches('/');
-        let login = source.split('/').next()?;
-        let host = login.rsplit('@').next()?;
+        let login = source.split([':', '/', '[']).next()?;
+        let host = &source[login.rfind('@').map_or(0, |at| at + 1)..];
         match host.strip_prefix('[') {
             Some(bracketed) => bracketed.split(']').next(),
-            None => host.split(':').next(),
+            None => host.split([':', '/']).next(),
         }
     }
 
