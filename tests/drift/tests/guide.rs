@@ -66,7 +66,8 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsctl verify /media/card", "", End::Refused(9)),
     (
         "vsctl duplicates -q",
-        "for _ in 1 2; do vsctl upload diary.mp4 --on-duplicate new; done; vsctl duplicates --wait",
+        "ffmpeg -nostdin -v error -f lavfi -i mandelbrot=s=160x120 -t 2 -pix_fmt yuv420p twice.mp4; \
+         for _ in 1 2; do vsctl upload twice.mp4 --on-duplicate new; done; vsctl duplicates --wait",
         End::Succeeds,
     ),
     (
