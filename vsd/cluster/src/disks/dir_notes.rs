@@ -4,7 +4,8 @@
 use std::{fs, io, path::Path, sync::atomic::Ordering::Relaxed};
 
 use serde::{Deserialize, Serialize};
-use vsd_base::files::write_atomically;
+use vsd_base::files::{remove_file_if_exists, write_atomically};
+use vsd_core_engine::copies::dirs::{Copies, DirView, fallback_dirs};
 use vsd_store::storage::{
     directory::Directory,
     identity::{IDENTITY, IS_RETIRED},
@@ -23,8 +24,30 @@ struct Healed {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct DirNotes {
     healed_chunks: u64,
-    /// Whether the node starts without this directory.
-    pub(super) is_retired: bool,
+    /// Whether the node starts without this directory. `None` until a drain has noted either.
+    is_retired: Option<bool>,
+}
+
+/// Whether a directory is being emptied.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Drain {
+    Off,
+    Running,
+    /// The mirror needs the directory until another disk works.
+    Suspended,
+}
+
+impl Drain {
+    /// Returns the state of the directory with the index `at`.
+    pub(super) fn of(at: usize, views: &[DirView], copies: Copies) -> Self {
+        if !views[at].is_draining {
+            Self::Off
+        } else if fallback_dirs(views, copies).contains(&at) {
+            Self::Suspended
+        } else {
+            Self::Running
+        }
+    }
 }
 
 impl DirNotes {
@@ -36,11 +59,15 @@ impl DirNotes {
     }
 
     pub(super) fn of(dir: &Directory) -> Self {
-        Self { healed_chunks: dir.counters.healed.load(Relaxed), is_retired: false }
+        Self { healed_chunks: dir.counters.healed.load(Relaxed), is_retired: None }
+    }
+
+    pub(super) fn is_retired(self) -> bool {
+        self.is_retired == Some(true)
     }
 
     /// Writes what has changed.
-    pub(super) fn save(&mut self, dir: &Directory, is_draining: bool) -> io::Result<()> {
+    pub(super) fn save(&mut self, dir: &Directory, drain: Drain) -> io::Result<()> {
         let chunks = dir.counters.healed.load(Relaxed);
         if chunks != self.healed_chunks {
             let text = toml::to_string(&Healed { chunks }).map_err(io::Error::other)?;
@@ -48,14 +75,23 @@ impl DirNotes {
             self.healed_chunks = chunks;
         }
 
+        if drain == Drain::Off {
+            return Ok(());
+        }
+
+        // A mirror may fall back on a directory that was empty already.
+        if drain == Drain::Suspended || dir.stats().chunks > 0 {
+            if self.is_retired != Some(false) {
+                remove_file_if_exists(dir.path(), IS_RETIRED)?;
+                self.is_retired = Some(false);
+            }
+            return Ok(());
+        }
+
         // The journal of a given-up history does not move with its chunks, so the disk is needed until it is released.
-        if is_draining
-            && !self.is_retired
-            && dir.stats().chunks == 0
-            && archive::list(dir.path()).is_empty()
-        {
+        if !self.is_retired() && archive::list(dir.path()).is_empty() {
             write(dir.path(), IS_RETIRED, "")?;
-            self.is_retired = true;
+            self.is_retired = Some(true);
         }
         Ok(())
     }

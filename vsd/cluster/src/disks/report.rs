@@ -18,7 +18,7 @@ use vsd_core_engine::{
 use vsd_core_state::meta::{View, table::AssetIdState};
 use vsd_store::storage::{dir_set::DirSet, store::ChunkStore};
 
-use super::dir_notes::DirNotes;
+use super::dir_notes::{DirNotes, Drain};
 
 /// How many scattered assets a heartbeat names.
 const NAMED_ASSETS_MAX: usize = 5;
@@ -113,8 +113,10 @@ pub(super) fn describe(
 
     let mut dirs = Vec::new();
     let mut chunks = 0;
-    for (at, (dir, view)) in open.iter().zip(open.views()).enumerate() {
+    let views = open.views();
+    for (at, (dir, view)) in open.iter().zip(&views).enumerate() {
         let stats = dir.stats();
+        let drain = Drain::of(at, &views, open.copies());
         chunks += stats.chunks;
         dirs.push(v1::DirReport {
             id: dir.id().0,
@@ -122,7 +124,7 @@ pub(super) fn describe(
             disk: open.topology().places[at].devices.name(),
             is_disk_unknown: !open.topology().places[at].devices.is_identified,
             failure_domain: view.disk.0 as u64,
-            state: state_of(&view, notes[at]).into(),
+            state: state_of(view, notes[at], drain).into(),
             total_bytes: view.capacity_bytes,
             room_bytes: view.room_bytes,
             chunk_bytes: stats.chunk_bytes,
@@ -164,11 +166,11 @@ pub(super) fn describe(
     }
 }
 
-fn state_of(view: &DirView, notes: DirNotes) -> DiskState {
+fn state_of(view: &DirView, notes: DirNotes, drain: Drain) -> DiskState {
     match view.preference {
         _ if view.is_lost => DiskState::Failed,
         _ if view.is_read_only => DiskState::ReadOnly,
-        _ if notes.is_retired => DiskState::Drained,
+        _ if notes.is_retired() && drain == Drain::Running => DiskState::Drained,
         _ if view.is_draining => DiskState::Draining,
         WritePreference::Slow => DiskState::Slow,
         WritePreference::Full => DiskState::Full,

@@ -36,7 +36,7 @@ use vsd_store::storage::{dir_set::DirSet, store::ChunkStore};
 
 use super::{
     damage_search,
-    dir_notes::DirNotes,
+    dir_notes::{DirNotes, Drain},
     report::{DrainProgress, VideoCounts, describe, reliable_dirs},
 };
 
@@ -233,22 +233,24 @@ impl SetKeeper {
 
     /// Reads the room that the last round has left, and saves the notes. A disk that hangs is left behind.
     async fn update_dirs(self: &Arc<Self>) {
-        for (at, view) in self.dirs.views().into_iter().enumerate() {
+        let views = self.dirs.views();
+        for (at, view) in views.iter().enumerate() {
             let is_working = view.is_reliable() && view.preference != WritePreference::Slow;
             if is_working && lock(&self.updating_dirs).insert(at) {
                 let keeper = self.clone();
-                let update = spawn_blocking(move || keeper.update_dir(at, view.is_draining));
+                let drain = Drain::of(at, &views, self.dirs.copies());
+                let update = spawn_blocking(move || keeper.update_dir(at, drain));
                 let _ = timeout(DIR_UPDATE_WAIT, update).await;
             }
         }
     }
 
-    fn update_dir(&self, at: usize, is_draining: bool) {
+    fn update_dir(&self, at: usize, drain: Drain) {
         let dir = &self.dirs[at];
         dir.refresh();
 
         let mut notes = lock(&self.notes)[at];
-        if let Err(error) = notes.save(dir, is_draining) {
+        if let Err(error) = notes.save(dir, drain) {
             tracing::warn!(path = %dir.path().display(), %error, "cannot write to a chunk directory");
         }
         lock(&self.notes)[at] = notes;

@@ -255,7 +255,14 @@ pub(super) struct Candidate {
 
 /// Chooses two directories on different disks where there are such, and prefers those apart from
 /// the metadata. Among equals the journal stays where it is. Returns their indexes.
-pub(super) fn choose(candidates: &[Candidate], metadata_device: Option<u64>) -> Vec<usize> {
+///
+/// A draining directory gets the journal if no other works, or if it is the only second disk of a
+/// mirror.
+pub(super) fn choose(
+    candidates: &[Candidate],
+    metadata_device: Option<u64>,
+    is_mirror: bool,
+) -> Vec<usize> {
     let mut usable: Vec<_> =
         candidates.iter().enumerate().filter(|(_, it)| it.takes_writes).collect();
     if usable.iter().all(|(_, it)| it.has_failed) {
@@ -265,7 +272,7 @@ pub(super) fn choose(candidates: &[Candidate], metadata_device: Option<u64>) -> 
     usable.retain(|(_, it)| !it.has_failed);
     usable.sort_by_key(|(_, it)| (it.is_draining, it.device == metadata_device, !it.has_journal));
     let (first, first_candidate) = usable.remove(0);
-    usable.retain(|(_, it)| !it.is_draining);
+    usable.retain(|(_, it)| !it.is_draining || (is_mirror && it.disk != first_candidate.disk));
     let second = usable.into_iter().min_by_key(|(_, it)| it.disk == first_candidate.disk);
     std::iter::once(first).chain(second.map(|(index, _)| index)).collect()
 }
@@ -289,32 +296,41 @@ mod tests {
 
     #[test]
     fn the_journal_goes_to_two_devices_apart_from_the_metadata() {
-        assert_eq!(choose(&[on(SYSTEM), on(1), on(1), on(2)], Some(SYSTEM)), [1, 3]);
+        assert_eq!(choose(&[on(SYSTEM), on(1), on(1), on(2)], Some(SYSTEM), false), [1, 3]);
     }
 
     #[test]
     fn a_single_disk_gets_the_journal_too() {
-        assert_eq!(choose(&[on(SYSTEM)], Some(SYSTEM)), [0]);
+        assert_eq!(choose(&[on(SYSTEM)], Some(SYSTEM), false), [0]);
     }
 
     #[test]
     fn the_journal_leaves_a_disk_that_is_drained() {
         let draining = Candidate { is_draining: true, has_journal: true, ..on(1) };
-        assert_eq!(choose(&[draining, on(2), on(3)], Some(SYSTEM)), [1, 2]);
-        assert_eq!(choose(&[draining, on(2)], Some(SYSTEM)), [1]);
+        assert_eq!(choose(&[draining, on(2), on(3)], Some(SYSTEM), false), [1, 2]);
+        assert_eq!(choose(&[draining, on(2)], Some(SYSTEM), false), [1]);
+    }
+
+    #[test]
+    fn a_mirror_keeps_the_journal_on_a_draining_disk_while_no_other_disk_can() {
+        let draining = Candidate { is_draining: true, has_journal: true, ..on(1) };
+        let dead = Candidate { takes_writes: false, ..on(3) };
+        assert_eq!(choose(&[draining, on(2), dead], Some(SYSTEM), true), [1, 0]);
+        assert_eq!(choose(&[draining, on(2), on(2)], Some(SYSTEM), true), [1, 0]);
+        assert_eq!(choose(&[draining, on(2), on(3)], Some(SYSTEM), true), [1, 2]);
     }
 
     #[test]
     fn the_journal_stays_where_it_is() {
         let holding = |device| Candidate { has_journal: true, ..on(device) };
-        assert_eq!(choose(&[on(1), holding(2), holding(3)], Some(SYSTEM)), [1, 2]);
+        assert_eq!(choose(&[on(1), holding(2), holding(3)], Some(SYSTEM), false), [1, 2]);
     }
 
     #[test]
     fn a_directory_that_has_failed_is_the_last_resort() {
         let failed = Candidate { has_failed: true, has_journal: true, ..on(1) };
         let read_only = Candidate { takes_writes: false, ..on(2) };
-        assert_eq!(choose(&[failed, read_only, on(3)], Some(SYSTEM)), [2]);
-        assert_eq!(choose(&[failed, read_only], Some(SYSTEM)), [0]);
+        assert_eq!(choose(&[failed, read_only, on(3)], Some(SYSTEM), false), [2]);
+        assert_eq!(choose(&[failed, read_only], Some(SYSTEM), false), [0]);
     }
 }

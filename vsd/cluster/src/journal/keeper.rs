@@ -298,7 +298,7 @@ impl KeeperTask {
         let mut tried = Vec::new();
         loop {
             let candidates: Vec<_> = self.holders.iter().map(Holder::candidate).collect();
-            let mut chosen = choose(&candidates, metadata_device);
+            let mut chosen = choose(&candidates, metadata_device, self.dirs.storage().copies == 2);
             chosen.retain(|index| !tried.contains(index));
             if chosen.is_empty() {
                 break;

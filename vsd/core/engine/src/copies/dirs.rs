@@ -43,7 +43,7 @@ pub struct DirView {
     pub is_read_only: bool,
     /// Whether the directory's chunks are unreadable.
     pub is_lost: bool,
-    /// Whether the directory is being emptied, and so accepts no chunks.
+    /// Whether the directory is being emptied, and so accepts chunks only as a [fallback](fallback_dirs).
     pub is_draining: bool,
 }
 
@@ -75,9 +75,27 @@ impl DirView {
         self.is_reliable() && !self.is_draining
     }
 
-    pub(super) fn takes_copies(&self) -> bool {
-        self.keeps_copies() && self.preference == WritePreference::Healthy
+    pub(super) fn is_healthy(&self) -> bool {
+        self.is_reliable() && self.preference == WritePreference::Healthy
     }
+
+    pub(super) fn takes_copies(&self) -> bool {
+        self.is_healthy() && !self.is_draining
+    }
+}
+
+/// Returns the draining directories that a mirror needs, because fewer than two other disks work.
+/// Redundancy outranks a planned removal, so they take copies until another disk can.
+#[must_use]
+pub fn fallback_dirs(views: &[DirView], copies: Copies) -> Vec<usize> {
+    let staying: BTreeSet<_> =
+        views.iter().filter(|view| view.keeps_copies()).map(|view| view.disk).collect();
+    if copies != Copies::Two || staying.len() >= copies.count() {
+        return Vec::new();
+    }
+
+    let adds_disk = |view: &DirView| view.is_reliable() && !staying.contains(&view.disk);
+    (0..views.len()).filter(|dir| adds_disk(&views[*dir])).collect()
 }
 
 /// What a PUT needs of a node's directories.

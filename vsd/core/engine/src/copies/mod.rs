@@ -5,7 +5,8 @@
 //! records where a copy is: the indexes of the directories are compared in memory.
 //!
 //! Invariants (DSK-2):
-//! - With a mirror, a PUT is answered after the syncs of two disks, unless only one disk works.
+//! - With a mirror, a PUT is answered after the syncs of two disks, unless only one disk works. A
+//!   draining disk counts as working.
 //! - A copy is deleted only after the copies that stay were read from their devices.
 //! - A copy that is absent is never taken for a deleted one.
 

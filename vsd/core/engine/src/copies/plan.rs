@@ -6,7 +6,8 @@ use super::dirs::{Copies, DirView, Holders};
 #[derive(Clone, Debug)]
 pub(super) struct AssetGoal {
     pub(super) copies: Copies,
-    /// The directories that may get or keep its copies, the preferred one first.
+    /// The directories that may get or keep its copies, the preferred one first. A draining one is
+    /// listed only as a fallback.
     pub(super) order: Vec<usize>,
     /// The directories that have refused a copy. They get no more, but keep their intact ones.
     pub(super) refusing: Vec<usize>,
@@ -61,11 +62,12 @@ fn choose_keepers(holders: &Holders, views: &[DirView], goal: &AssetGoal) -> Vec
 
     let mut candidates = goal.order.clone();
     candidates.retain(|dir| {
-        holds(*dir) || (views[*dir].takes_copies() && (may_add || goal.destination == Some(*dir)))
+        holds(*dir) || (views[*dir].is_healthy() && (may_add || goal.destination == Some(*dir)))
     });
     candidates.retain(|dir| holders.intact.contains(dir) || !goal.refusing.contains(dir));
     candidates.sort_by_key(|dir| {
-        (goal.destination != Some(*dir), !holders.intact.contains(dir), !holds(*dir))
+        let is_destination = goal.destination == Some(*dir);
+        (views[*dir].is_draining, !is_destination, !holders.intact.contains(dir), !holds(*dir))
     });
 
     let mut keepers: Vec<usize> = Vec::new();

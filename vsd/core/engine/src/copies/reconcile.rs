@@ -14,7 +14,7 @@ use vs_core::id::AssetId;
 
 use super::{
     census::{AssetCopies, Census, list_needed},
-    dirs::{Copies, DirView, Holders, ReconcilerHost},
+    dirs::{Copies, DirView, Holders, ReconcilerHost, fallback_dirs},
     plan::{AssetGoal, ChunkPlan},
     room::find_imbalance,
 };
@@ -92,6 +92,8 @@ impl Pass {
 struct Triage {
     views: Vec<DirView>,
     copies: Copies,
+    /// The draining directories that take the missing copies of a mirror.
+    fallbacks: Vec<usize>,
     rebuilds: bool,
     gathers: bool,
     /// Whether a draining directory has another one on its own disk that takes copies.
@@ -105,6 +107,7 @@ impl Triage {
     fn new(host: &impl ReconcilerHost, census: &Census, permissions: Permissions) -> Self {
         let views = host.views();
         let copies = host.copies();
+        let fallbacks = fallback_dirs(&views, copies);
         let rebuilds = copies == Copies::Two && permissions.may_rebuild;
         let gathers = copies != Copies::Two && permissions.may_gather;
 
@@ -123,18 +126,29 @@ impl Triage {
         let drains_within_disk = views.iter().any(|view| view.is_draining && has_neighbour(view));
         let spares_draining =
             !drains_within_disk && census.assets().any(|(_, asset)| asset.needs_drain_copy);
-        Self { views, copies, rebuilds, gathers, drains_within_disk, spares_draining, imbalance }
+        Self {
+            views,
+            copies,
+            fallbacks,
+            rebuilds,
+            gathers,
+            drains_within_disk,
+            spares_draining,
+            imbalance,
+        }
     }
 
     fn task_for(&self, asset: &AssetCopies) -> Option<Task> {
-        let mut open = self.views.iter().filter(|view| view.takes_copies());
-        let has_other_disk = open.any(|view| asset.chunks_missing_on(view.disk) > 0);
+        let can_add_copy =
+            |view: &DirView| view.is_healthy() && asset.chunks_missing_on(view.disk) > 0;
+        let has_other_disk = self.views.iter().any(|view| !view.is_draining && can_add_copy(view));
+        let has_fallback = self.fallbacks.iter().any(|dir| can_add_copy(&self.views[*dir]));
         let can_drain = (asset.needs_drain_delete && !self.spares_draining)
             || (asset.needs_drain_copy && (has_other_disk || self.drains_within_disk));
 
         if asset.can_heal {
             Some(Task::Heal)
-        } else if asset.is_degraded && self.rebuilds && has_other_disk {
+        } else if asset.is_degraded && self.rebuilds && (has_other_disk || has_fallback) {
             Some(Task::Rebuild)
         } else if can_drain {
             Some(Task::Drain)
@@ -195,6 +209,7 @@ impl Round {
         }
 
         let mut order: Vec<_> = (0..views.len()).filter(|dir| views[*dir].keeps_copies()).collect();
+        order.extend(fallback_dirs(&views, host.copies()));
         order.sort_by_key(|dir| Reverse((held_bytes[*dir], views[*dir].room_bytes)));
 
         // A move does not change this sum, so one that was interrupted goes on to the same disk.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::dirs::{DirView, DiskId};
+use super::dirs::{Copies, DirView, DiskId, fallback_dirs};
 
 /// Returns the bytes that fit twice, given the room of each disk. A single disk takes one copy.
 #[must_use]
@@ -12,11 +12,14 @@ pub fn mirrored_bytes(rooms: &[u64]) -> u64 {
     if rooms.len() == 1 { total } else { (total / 2).min(total - largest) }
 }
 
-/// Returns the directory with the most room of each disk that keeps copies. Directories of one disk
-/// mostly share their room.
-fn roomiest_dirs(views: &[DirView]) -> Vec<usize> {
+/// Returns the directory with the most room of each disk that keeps copies or is a fallback.
+/// Directories of one disk mostly share their room.
+fn roomiest_dirs(views: &[DirView], fallbacks: &[usize]) -> Vec<usize> {
     let mut by_disk = BTreeMap::<DiskId, usize>::new();
-    for (dir, view) in views.iter().enumerate().filter(|(_, view)| view.keeps_copies()) {
+    for (dir, view) in views.iter().enumerate() {
+        if !view.keeps_copies() && !fallbacks.contains(&dir) {
+            continue;
+        }
         let best = by_disk.entry(view.disk).or_insert(dir);
         if view.room_bytes > views[*best].room_bytes {
             *best = dir;
@@ -25,16 +28,17 @@ fn roomiest_dirs(views: &[DirView]) -> Vec<usize> {
     by_disk.into_values().collect()
 }
 
-/// Returns the room of each disk that keeps copies.
+/// Returns the room of each disk that a mirror writes to.
 #[must_use]
 pub fn rooms_of_disks(views: &[DirView]) -> Vec<u64> {
-    roomiest_dirs(views).into_iter().map(|dir| views[dir].room_bytes).collect()
+    let fallbacks = fallback_dirs(views, Copies::Two);
+    roomiest_dirs(views, &fallbacks).into_iter().map(|dir| views[dir].room_bytes).collect()
 }
 
 /// Finds a directory with more room than all other disks together, which a mirror could not fill.
 /// Returns it with the bytes that have to move there.
 pub(super) fn find_imbalance(views: &[DirView]) -> Option<(usize, u64)> {
-    let mut dirs = roomiest_dirs(views);
+    let mut dirs = roomiest_dirs(views, &[]);
     dirs.sort_by_key(|dir| views[*dir].room_bytes);
     let emptiest = dirs.pop().filter(|dir| views[*dir].takes_copies())?;
 

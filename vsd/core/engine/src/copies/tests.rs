@@ -169,6 +169,54 @@ fn a_drain_keeps_the_copies_that_have_nowhere_to_go() {
     assert_eq!(places(&node, &keys), [[0, 1]]);
 }
 
+/// Returns a mirror of three disks, whose second disk is being replaced by the third.
+fn replacing() -> ModelNode {
+    let mut node = ModelNode::new(Copies::Two, &[MIB; 3]);
+    node.dirs[1].is_draining = true;
+    node
+}
+
+/// DSK-2
+#[test]
+fn a_draining_disk_takes_second_copies_while_no_other_disk_can() {
+    let mut node = replacing();
+    assert_eq!(places(&node, &store(&node, 1)), [[0, 2]]);
+
+    node.dirs[2].is_lost = true;
+    let keys = store(&node, 2);
+    assert_eq!(places(&node, &keys), [[0, 1]]);
+
+    node.dirs[2].is_lost = false;
+    node.reconcile();
+    assert_eq!(places(&node, &keys), [[0, 2]], "the drain continues");
+}
+
+#[test]
+fn a_draining_disk_takes_the_copy_whose_sync_has_failed() {
+    let node = replacing();
+    node.dirs[2].device.with_faults(|faults| faults.sync_fails_after = Some(0));
+    let first = store(&node, 1)[0];
+    assert!(node.holders(&first).starts_with(&[0, 1]));
+}
+
+#[test]
+fn a_mirror_is_rebuilt_on_a_draining_disk_if_there_is_no_other() {
+    let mut node = replacing();
+    let keys = store(&node, 1);
+
+    node.dirs[2].is_lost = true;
+    node.reconcile();
+    assert!(keys.iter().all(|key| node.disks_that_read(key) == 2));
+    assert!(!node.reconcile_once(), "the copies stay there");
+}
+
+#[test]
+fn a_draining_disk_does_not_make_up_for_a_full_one() {
+    let node = replacing();
+    node.dirs[2].device.fill_up_to(0);
+    assert!(matches!(node.upload(1, 1, LARGE_CHUNK_BYTES), Err(WriteError::Full)));
+}
+
 #[test]
 fn nothing_is_rebuilt_while_a_disk_may_return() {
     let mut node = ModelNode::new(Copies::Two, &[MIB; 3]);

@@ -47,6 +47,7 @@ struct Target {
     /// Whether the directory has other chunks of a video that is kept together. If so, the PUT
     /// waits for it even if it stalls.
     is_home: bool,
+    is_draining: bool,
 }
 
 enum Progress<'a> {
@@ -63,6 +64,7 @@ impl ChunkWriter {
     pub async fn put(&self, dirs: &impl LocalDirs, put: Put) -> WriteResult {
         let wanted = dirs.copies().count();
         let mut untried = self.rank(dirs, &put.key());
+        let mut draining: Vec<_> = untried.extract_if(.., |target| target.is_draining).collect();
         let mut writes = FuturesUnordered::new();
         let mut answers = Answers::default();
         let mut awaited: Vec<Target> = Vec::new();
@@ -81,7 +83,15 @@ impl ChunkWriter {
                 continue;
             }
 
-            let Some((target, progress)) = writes.next().await else { break };
+            let Some((target, progress)) = writes.next().await else {
+                // A mirror falls back on a draining disk once the others have failed. A full disk
+                // has not failed, and a drain that made up for it would never end.
+                if dirs.copies() != Copies::Two || draining.is_empty() || answers.has_full_disk() {
+                    break;
+                }
+                untried = std::mem::take(&mut draining);
+                continue;
+            };
             awaited.retain(|other| other.dir != target.dir);
             match progress {
                 Progress::Ended(result) => answers.add(target.disk, result),
@@ -125,7 +135,8 @@ impl ChunkWriter {
                 WritePreference::Slow => WritePreference::Healthy,
                 other => other,
             };
-            targets.push(Target { dir, disk: view.disk, is_slow, is_home });
+            let is_draining = view.is_draining;
+            targets.push(Target { dir, disk: view.disk, is_slow, is_home, is_draining });
             candidates.push(DirCandidate {
                 dir: view.id,
                 preference,
@@ -140,7 +151,7 @@ impl ChunkWriter {
         } else {
             rank_dirs(key, &candidates)
         };
-        order.retain(|dir| !views[*dir].is_lost && !views[*dir].is_draining);
+        order.retain(|dir| !views[*dir].is_lost);
         order.into_iter().map(|dir| targets[dir]).collect()
     }
 
@@ -196,6 +207,12 @@ impl Answers {
             }
             Err(error) => self.errors.push((disk, error)),
         }
+    }
+
+    fn has_full_disk(&self) -> bool {
+        self.errors
+            .iter()
+            .any(|(disk, error)| matches!(error, WriteError::Full) && !self.disks.contains(disk))
     }
 
     fn conclude(mut self, wanted: usize) -> WriteResult {
