@@ -185,6 +185,37 @@ fn a_replaced_disk_keeps_its_videos_until_all_are_copied() {
     vsctl(&tools, "disk rm d1 --yes").exits_nonzero().says(&["because d2 has failed"]);
 }
 
+/// DSK-2
+#[test]
+fn a_mirror_falls_back_on_a_drained_disk_when_another_dies() {
+    let mut node = Node::start_with_disks(3, &["storage.copies=2"]);
+    let tools = node.tools().clone();
+    let old = disk_path(&node, 1);
+    node.stop(Signal::SIGTERM);
+    node.add_setting(&format!("storage.drain_dirs={}", old.display()));
+    node.restart();
+    await_disks(&tools, |disks| states(disks) == ["ok", "drained", "ok"]);
+
+    let dead = disk_path(&node, 2);
+    fs::rename(&dead, dead.with_extension("away")).expect("the folder is renamed");
+    await_disks(&tools, |disks| states(disks) == ["ok", "draining", "failed"]);
+    store(&tools, 1);
+
+    // This promise needs the chunks and the journal on two disks.
+    await_disks(&tools, |disks| sum(&disks[1..2], "chunk_bytes") > 0);
+    await_status(&tools, ANY_DISK);
+    poll_slowly("the disk to be needed again", || {
+        (!old.join("dir.retired").exists()).then_some(())
+    });
+
+    let status = vsctl(&tools, "status -o json").json();
+    let notes = status["notes"].as_array().expect("notes are a list");
+    assert!(
+        matches!(&notes[..], [only] if text(only).contains("`vsctl disk replace d3 DIR`")),
+        "{notes:?}"
+    );
+}
+
 #[test]
 fn disks_that_a_setting_lists_get_the_lines_to_change() {
     let node = Node::start_with_disks(2, &[]);

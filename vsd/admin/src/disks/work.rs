@@ -14,7 +14,10 @@ use vs_wire::v1::{
 use vsd_cluster::disks::report::DrainProgress;
 
 use super::proposal::name_of;
-use crate::{service::AdminService, status::disk_copies::journal_disks};
+use crate::{
+    service::AdminService,
+    status::disk_copies::{fallback_dir, journal_disks},
+};
 
 /// How long a plan waits for the copies to be counted.
 const COUNT_WAIT: Duration = Duration::from_secs(10);
@@ -166,7 +169,14 @@ impl Progress {
         let give_up =
             format!("see what giving it up costs: `vsctl disk rm {name} --lost --dry-run`");
 
-        let (why, remedy) = match (dir.state(), self.drain) {
+        // A disk that the mirror needs has to stay, even if it is empty.
+        let is_needed = fallback_dir(&self.report) == Some(dir);
+        let drain = match self.drain {
+            DrainProgress::Copied if is_needed => DrainProgress::Copying,
+            drain => drain,
+        };
+
+        let (why, remedy) = match (dir.state(), drain) {
             // Its successor is at the path of a directory that is still closing.
             _ if dir.keeps_copies() => return None,
             (DiskState::Failed | DiskState::Absent, _) => {
@@ -279,6 +289,13 @@ mod tests {
             (State::Running, OldDir::Leaving)
         );
         assert_eq!(outcome(&progress(DiskState::Drained)), (State::Done, OldDir::Drained));
+    }
+
+    #[test]
+    fn a_drain_is_blocked_while_the_mirror_needs_the_disk() {
+        let mut needed = progress(DiskState::Draining);
+        needed.report.copies = Some(2);
+        assert_eq!(outcome(&needed), (State::Blocked, OldDir::Leaving));
     }
 
     #[test]

@@ -11,7 +11,7 @@ use vs_core::{
     text::{counted, shell_quote_path},
     unit::{DAY_MS, duration_in_words, human_bytes},
 };
-use vs_wire::v1;
+use vs_wire::v1::{self, disk_finding::Kind};
 use vsd_access::{first_login::ADMIN_TOKEN_FILE, local_users::LOCAL_USERS_CHECK};
 use vsd_base::{call::Call, config::Config, system::wall_ms};
 use vsd_core_engine::{maintenance::RunState, storage::Stats};
@@ -29,7 +29,7 @@ use super::{
 };
 use crate::{
     node::{ErasureDelay, Node},
-    status::problems::STORAGE_FAULT_REMEDY,
+    status::problems::disk_fault_remedy,
 };
 
 /// The name of the check of the chunk directories.
@@ -75,8 +75,10 @@ fn sum(node: &Node, of: fn(&Stats) -> u64) -> u64 {
 }
 
 fn storage(config: &Config, node: &Node) -> [Check; 3] {
-    let faults = node.store.findings().into_iter().filter(v1::DiskFinding::is_fault);
-    let unusable = Vec::from_iter(faults.map(|fault| fault.what));
+    let mut faults = node.store.findings();
+    faults.retain(v1::DiskFinding::is_fault);
+    let unusable = Vec::from_iter(faults.iter().map(|fault| fault.what.clone()));
+    let remedy = faults.first().map(|fault| remedy_for(fault, node)).unwrap_or_default();
     let damaged: u64 = node.store.dirs().iter().map(|dir| node.store.unrepaired_chunks(dir)).sum();
 
     let spool = node.uploader.spool();
@@ -98,8 +100,7 @@ fn storage(config: &Config, node: &Node) -> [Check; 3] {
     };
 
     [
-        Check::new(DIRS, list_or(&unusable, "all writable"))
-            .fail_if(!unusable.is_empty(), STORAGE_FAULT_REMEDY),
+        Check::new(DIRS, list_or(&unusable, "all writable")).fail_if(!unusable.is_empty(), remedy),
         Check::new(
             "damaged-copies",
             format!("{} found damaged and not yet repaired", counted(damaged, "chunk")),
@@ -115,6 +116,16 @@ fn storage(config: &Config, node: &Node) -> [Check; 3] {
                 "keep the earlier keys until this is done: `vsctl compact status`",
             ),
     ]
+}
+
+fn remedy_for(fault: &v1::DiskFinding, node: &Node) -> String {
+    let dirs = node.store.dirs();
+    let path = Path::new(&fault.path);
+    let open = dirs.iter().find(|dir| dir.path() == path).map(|dir| dir.id());
+    let id = open.or_else(|| dirs.unusable().iter().find(|dir| dir.path == path)?.id);
+
+    let in_cluster = (node.meta.cluster_state().members.len() > 1).then_some(node.id);
+    disk_fault_remedy(id, &fault.path, fault.kind() == Kind::ReadOnly, in_cluster)
 }
 
 async fn scrub(config: &Config, node: &Node, call: &Call, fix: bool) -> Check {

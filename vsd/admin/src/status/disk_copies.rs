@@ -6,9 +6,9 @@ use std::{
 };
 
 use vs_core::{
-    id::{AssetId, NodeId},
+    id::{AssetId, DirId, NodeId},
     limit::PAGE_ITEMS_MAX,
-    text::counted,
+    text::{counted, shell_quote},
     unit::human_bytes,
 };
 use vs_wire::{
@@ -21,7 +21,7 @@ use vsd_core_state::{
     meta::{TableError, View},
 };
 
-use super::problems::{Problem, Subject};
+use super::problems::{Problem, Subject, failed_paths};
 
 /// The title and the id of a video, by the number of its asset.
 type VideoNames = BTreeMap<u64, String>;
@@ -139,8 +139,9 @@ pub(super) fn problems(nodes: &[v1::NodeInfo], names: &VideoNames) -> Vec<Proble
             continue;
         };
         let id = NodeId(node.id);
+        let has_failed_dir = node.report.iter().flat_map(failed_paths).next().is_some();
         let found = match disks.copies {
-            Some(2) => [of_mirror(id, disks), None],
+            Some(2) => [of_mirror(id, disks, has_failed_dir), None],
             Some(_) => [of_scattered(id, disks, names), None],
             None => {
                 let mirror = if is_alone { suggest_mirror(node, disks) } else { None };
@@ -152,21 +153,50 @@ pub(super) fn problems(nodes: &[v1::NodeInfo], names: &VideoNames) -> Vec<Proble
     problems
 }
 
-fn of_mirror(node: NodeId, disks: &v1::DisksReport) -> Option<Problem> {
-    if working_disks(disks).len() < 2 {
+/// Returns what a mirror is missing. If a directory has failed, its own problem has the remedy.
+fn of_mirror(node: NodeId, disks: &v1::DisksReport, has_failed_dir: bool) -> Option<Problem> {
+    let fallback = fallback_dir(disks);
+    if working_disks(disks).len() + usize::from(fallback.is_some()) < 2 {
         let what = format!("{node} is a mirror, but has fewer than two writable disks");
         let remedy =
             "add one with `vsctl disk add DIR`; `vsctl disk ls` shows failed and draining disks";
-        return Some(Problem::failure(Subject::Mirror, what, remedy));
+        return Some(
+            Problem::failure(Subject::Mirror, what, remedy).consequence_if(has_failed_dir),
+        );
     }
 
-    let what = format!("{} on {node} not mirrored", counted(disks.degraded_videos, "video"));
-    let remedy = if disks.dirs.iter().any(|dir| dir.state() == DiskState::Full) {
-        "a disk is full, so add one or free some space; see `vsctl disk ls`"
-    } else {
-        "they are copied automatically; `vsctl disk ls` shows what is left"
-    };
-    (disks.degraded_videos > 0).then(|| Problem::warning(Subject::Mirror, what, remedy))
+    if disks.degraded_videos > 0 {
+        let what = format!("{} on {node} not mirrored", counted(disks.degraded_videos, "video"));
+        if disks.dirs.iter().any(|dir| dir.state() == DiskState::Full) {
+            let remedy = "a disk is full, so add one or free some space; see `vsctl disk ls`";
+            return Some(Problem::warning(Subject::Mirror, what, remedy));
+        }
+        let remedy = "they are copied automatically; `vsctl disk ls` shows what is left";
+        return Some(
+            Problem::warning(Subject::Mirror, what, remedy).consequence_if(has_failed_dir),
+        );
+    }
+
+    let fallback = fallback?;
+    let id = DirId(fallback.id);
+    let what = format!("{id} on {node} cannot be emptied, because the mirror needs it");
+    let remedy = format!(
+        "add a disk with `vsctl disk add DIR`, or keep {id} with `vsctl disk add {}`",
+        shell_quote(&fallback.path)
+    );
+    Some(Problem::warning(Subject::Mirror, what, remedy).consequence_if(has_failed_dir))
+}
+
+/// Returns a draining directory that a mirror needs, because fewer than two other disks work.
+pub(crate) fn fallback_dir(disks: &v1::DisksReport) -> Option<&v1::DirReport> {
+    let staying = disks.dirs.iter().filter(|dir| dir.keeps_copies());
+    let staying: BTreeSet<_> = staying.map(|dir| dir.failure_domain).collect();
+    if disks.copies != Some(2) || staying.len() >= 2 {
+        return None;
+    }
+
+    let mut draining = disks.dirs.iter().filter(|dir| dir.state() == DiskState::Draining);
+    draining.find(|dir| !staying.contains(&dir.failure_domain))
 }
 
 fn suggest_mirror(node: &v1::NodeInfo, disks: &v1::DisksReport) -> Option<Problem> {

@@ -7,11 +7,11 @@
 //! - Every account may read them, so they name no file of an upload. Those of backups and notifiers
 //!   are only for admins.
 
-use std::{fmt::Display, time::Duration};
+use std::{collections::BTreeMap, fmt::Display, time::Duration};
 
 use vs_core::version::COMMAND_VERSION;
 use vs_core::{
-    id::NodeId,
+    id::{DirId, NodeId},
     state::NodeState,
     text::{counted, shell_quote},
     unit::{duration_in_words, human_bytes},
@@ -32,9 +32,6 @@ use vsd_core_state::meta::{
 
 /// Replicas of a frequently watched video.
 pub(crate) const REPLICAS: usize = 3;
-
-pub(crate) const STORAGE_FAULT_REMEDY: &str = "mount the disk, or run `vsctl disk replace ID DIR` or `vsctl disk rm ID`; \
-     after a failed sync, stop vsd and run `vsd fsck --deep --fix`";
 
 /// The checks that fail for what an owner may have chosen, such as `--insecure`. As standing failures they would stop the
 /// heartbeat, and so hide that the machine has died.
@@ -123,6 +120,8 @@ pub struct Problem {
     pub(crate) about: String,
     /// The beginning of `what`, without the part that may name videos.
     pub(crate) summary: String,
+    /// Whether another problem names its cause and its remedy. Only the checks list it then.
+    pub(crate) is_consequence: bool,
 }
 
 impl Problem {
@@ -139,6 +138,7 @@ impl Problem {
             what,
             remedy: remedy.into(),
             about: String::new(),
+            is_consequence: false,
         }
     }
 
@@ -148,6 +148,10 @@ impl Problem {
 
     pub(crate) fn about(self, about: impl Display) -> Self {
         Self { about: about.to_string(), ..self }
+    }
+
+    pub(crate) fn consequence_if(self, is_consequence: bool) -> Self {
+        Self { is_consequence, ..self }
     }
 
     /// Appends a text that may name videos.
@@ -170,6 +174,11 @@ impl Problem {
             silent_node: silent_node.map(|node| node.0),
         }
     }
+}
+
+/// Returns the problems that `vsctl status` lists: all but those that follow from another.
+pub(crate) fn causes(problems: &[Problem]) -> Vec<Problem> {
+    problems.iter().filter(|problem| !problem.is_consequence).cloned().collect()
 }
 
 /// Returns the line that admins see on every page and in `vsplay`. `problems` has the worst first.
@@ -263,15 +272,48 @@ pub(crate) fn of_layout(placed_nodes: usize, members: &[&v1::NodeInfo]) -> Optio
 }
 
 /// The storage directories of one node, from its own report and from what the log remembers of
-/// them.
-pub(crate) fn of_disks(node: &v1::NodeInfo, dirs: &[DirRecord]) -> Vec<Problem> {
+/// them. A directory that has failed is one problem, however many symptoms it has.
+pub(crate) fn of_disks(node: &v1::NodeInfo, all_dirs: &[DirRecord]) -> Vec<Problem> {
     let id = NodeId(node.id);
-    let dirs: Vec<_> = dirs.iter().filter(|dir| dir.node == id).collect();
-    let fault = |path: &str, what: &str| {
-        Problem::failure(Subject::Disks, format!("{id}: {what}"), STORAGE_FAULT_REMEDY)
-            .about(format!("{id} {path}"))
-    };
+    let in_cluster = all_dirs.iter().any(|dir| dir.node != id).then_some(id);
+    let faults = dir_faults(node, all_dirs);
+
     let mut problems = Vec::new();
+    for (path, DirFault { dir, what, is_read_only }) in &faults {
+        let remedy = disk_fault_remedy(*dir, path, *is_read_only, in_cluster);
+        let problem = Problem::failure(Subject::Disks, format!("{id}: {what}"), remedy);
+        problems.push(problem.about(format!("{id} {path}")));
+    }
+
+    let findings = node.report.iter().flat_map(|report| &report.disk_findings);
+    for finding @ v1::DiskFinding { path, what, .. } in findings.filter(|it| !it.is_fault()) {
+        let remedy = match finding.kind() {
+            Kind::NearlyFull => "add a disk or free some space; see `vsctl df` and `vsctl disk ls`",
+            _ => "see `vsctl disk ls` and `vsctl scrub status`",
+        };
+        // A disk that stays nearly full must not hide the next warning.
+        let about = format!("{id} {path} {}", finding.kind().as_str_name());
+        let problem = Problem::warning(Subject::Disks, format!("{id}: {what}"), remedy);
+        problems.push(problem.about(about).consequence_if(faults.contains_key(path.as_str())));
+    }
+    problems
+}
+
+/// Why a chunk directory does not work.
+struct DirFault {
+    dir: Option<DirId>,
+    /// The symptom that says most about the cause.
+    what: String,
+    is_read_only: bool,
+}
+
+/// Returns the faults of a node's directories by their paths.
+fn dir_faults<'a>(
+    node: &'a v1::NodeInfo,
+    all_dirs: &'a [DirRecord],
+) -> BTreeMap<&'a str, DirFault> {
+    let dirs: Vec<_> = all_dirs.iter().filter(|dir| dir.node == NodeId(node.id)).collect();
+    let mut faults = BTreeMap::new();
 
     // The log keeps the record of a disk that was replaced or given up. Such a disk is not missing.
     for dir in &dirs {
@@ -280,38 +322,66 @@ pub(crate) fn of_disks(node: &v1::NodeInfo, dirs: &[DirRecord]) -> Vec<Problem> 
         });
         let is_wanted =
             node.report.as_ref().is_none_or(|report| report.unusable_dirs.contains(&dir.path));
-        match &dir.state {
-            DirState::Missing if is_wanted && !is_replaced => {
-                problems.push(fault(&dir.path, &format!("{} ({}) is missing", dir.id, dir.path)))
-            }
+        let name = format!("{} ({})", dir.id, dir.path);
+        let (what, is_read_only) = match &dir.state {
+            DirState::Missing if is_wanted && !is_replaced => (format!("{name} is missing"), false),
             DirState::ReadOnly { reason } => {
                 let until = "until `vsd fsck --deep --fix` verifies it";
-                problems.push(fault(
-                    &dir.path,
-                    &format!("{} ({}) is read-only {until}: {reason}", dir.id, dir.path),
-                ));
+                (format!("{name} is read-only {until}: {reason}"), true)
             }
-            DirState::Missing | DirState::Ok => {}
-        }
-    }
-
-    let Some(report) = &node.report else { return problems };
-    for finding @ v1::DiskFinding { path, what, .. } in &report.disk_findings {
-        if finding.is_fault() {
-            problems.push(fault(path, what));
-            continue;
-        }
-
-        let remedy = match finding.kind() {
-            Kind::NearlyFull => "add a disk or free some space; see `vsctl df` and `vsctl disk ls`",
-            _ => "see `vsctl disk ls` and `vsctl scrub status`",
+            DirState::Missing | DirState::Ok => continue,
         };
-        // A disk that stays nearly full must not hide the next warning.
-        let about = format!("{id} {path} {}", finding.kind().as_str_name());
-        problems
-            .push(Problem::warning(Subject::Disks, format!("{id}: {what}"), remedy).about(about));
+        faults.insert(dir.path.as_str(), DirFault { dir: Some(dir.id), what, is_read_only });
     }
-    problems
+
+    // The node knows more than the log, so its findings replace the records. Being read-only is the
+    // mildest fault, and comes first in order to be replaced too.
+    let Some(report) = &node.report else { return faults };
+    let mut findings: Vec<_> = report.disk_findings.iter().filter(|it| it.is_fault()).collect();
+    findings.sort_by_key(|finding| finding.kind() != Kind::ReadOnly);
+    for finding in findings {
+        let earlier = faults.get(finding.path.as_str());
+        let was_read_only = earlier.is_some_and(|fault| fault.is_read_only);
+        let recorded = earlier.and_then(|fault| fault.dir);
+        let mut reported = report.disks.iter().flat_map(|disks| &disks.dirs);
+        let reported = reported.find(|dir| dir.path == finding.path && dir.id > 0);
+
+        let what = match recorded {
+            Some(dir) if finding.kind() == Kind::Unusable && !was_read_only => {
+                format!("{dir} is missing: {}", finding.what)
+            }
+            _ => finding.what.clone(),
+        };
+        let dir = reported.map(|dir| DirId(dir.id)).or(recorded);
+        let is_read_only = was_read_only || finding.kind() == Kind::ReadOnly;
+        faults.insert(finding.path.as_str(), DirFault { dir, what, is_read_only });
+    }
+    faults
+}
+
+/// Says what to do about a failed directory, which is named by its path if it has no id. In a
+/// cluster, the commands need its node.
+pub(crate) fn disk_fault_remedy(
+    dir: Option<DirId>,
+    path: &str,
+    is_read_only: bool,
+    node: Option<NodeId>,
+) -> String {
+    let disk = dir.map_or_else(|| shell_quote(path), |dir| dir.to_string());
+    let node = node.map(|node| format!(" --node {node}")).unwrap_or_default();
+    let fsck = if is_read_only {
+        "; after a failed sync, stop vsd and run `vsd fsck --deep --fix`"
+    } else {
+        ""
+    };
+    format!(
+        "mount the disk, or run `vsctl disk replace {disk} DIR{node}` or `vsctl disk rm {disk}{node}`{fsck}"
+    )
+}
+
+/// Returns the paths of the directories that a node reports as failed.
+pub(super) fn failed_paths(report: &v1::NodeReport) -> impl Iterator<Item = &str> {
+    report.disk_findings.iter().filter(|it| it.is_fault()).map(|it| it.path.as_str())
 }
 
 /// The checks of `vsctl doctor` that have failed on the nodes that are up.
@@ -352,7 +422,11 @@ pub(crate) fn of_metadata(members: &[&v1::NodeInfo]) -> Vec<Problem> {
                 Problem::failure(Subject::Metadata, what, remedy)
             } else {
                 let what = format!("{id} has only one copy of its metadata journal ({faults})");
+                let is_of_failed_dir = |fault: &String| {
+                    failed_paths(report).any(|path| fault.starts_with(&format!("{path}: ")))
+                };
                 Problem::warning(Subject::Metadata, what, remedy)
+                    .consequence_if(journal.faults.iter().all(is_of_failed_dir))
             });
         }
 
@@ -622,6 +696,38 @@ mod tests {
         assert_eq!(problem_of(Kind::NearlyFull, "other").about, full.about);
         assert_ne!(problem_of(Kind::Slow, "one").about, full.about);
         assert_eq!(problem_of(Kind::Gone, "one").severity, Severity::Failure);
+    }
+
+    #[test]
+    fn a_dead_disk_is_one_line_with_its_id() {
+        let dir = |id: u64, state: v1::DiskState| v1::DirReport {
+            id,
+            path: format!("/mnt/{id}"),
+            failure_domain: id,
+            state: state.into(),
+            ..Default::default()
+        };
+        let dirs = vec![dir(1, v1::DiskState::Ok), dir(2, v1::DiskState::Failed)];
+        let finding = |kind| v1::DiskFinding::new(kind, "/mnt/2".as_ref(), format!("{kind:?}"));
+        let nodes = [node_with(v1::NodeReport {
+            disk_findings: [Kind::NotResponding, Kind::ReadOnly, Kind::Slow].map(finding).into(),
+            disks: Some(v1::DisksReport { dirs, copies: Some(2), ..Default::default() }),
+            journal: Some(v1::JournalReport {
+                dirs: vec!["/mnt/1".to_owned()],
+                faults: vec!["/mnt/2: not writable".to_owned()],
+                ..Default::default()
+            }),
+            ..Default::default()
+        })];
+
+        let mut problems = of_disks(&nodes[0], &[]);
+        problems.extend(of_metadata(&[&nodes[0]]));
+        problems.extend(crate::status::disk_copies::problems(&nodes, &BTreeMap::new()));
+        assert_eq!(problems.len(), 4, "the checks still get the consequences: {problems:?}");
+
+        let notes: Vec<_> = causes(&problems).iter().map(Problem::note).collect();
+        let expected = "n1: NotResponding: mount the disk, or run `vsctl disk replace d2 DIR`";
+        assert!(matches!(&notes[..], [only] if only.starts_with(expected)), "{notes:?}");
     }
 
     #[test]

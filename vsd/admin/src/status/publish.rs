@@ -43,7 +43,7 @@ fn to_list(Survey { status, work, problems, .. }: Survey) -> ProblemList {
     };
 
     // Several findings about one disk make one message.
-    for Problem { subject, severity, what, remedy, about, summary } in problems {
+    for Problem { subject, severity, what, remedy, about, summary, .. } in problems {
         let is_urgent = severity == Severity::Failure;
         let notice = Notice { what: summary, what_with_titles: what, remedy, is_urgent };
         list.add(&format!("{}/{about}", subject.check_name()), notice);

@@ -134,10 +134,11 @@ impl AdminService {
         }
 
         problems.sort_by_key(|problem| Reverse(problem.severity));
-        status.notes = problems.iter().map(Problem::note).collect();
-        status.problems = problems.iter().map(Problem::to_wire).collect();
+        let causes = problems::causes(&problems);
+        status.notes = causes.iter().map(Problem::note).collect();
+        status.problems = causes.iter().map(Problem::to_wire).collect();
         if caller.has(Scope::Operate) {
-            status.banner = problems::banner(&problems);
+            status.banner = problems::banner(&causes);
         }
         status.cluster = Some(cluster);
         Ok(Survey { status, work, disk_left, problems })
