@@ -64,7 +64,7 @@ fn any_one_disk_may_die_with_the_system() {
     node.restart();
     video.assert_downloads(&tools, &[]);
     let next = numbered(Clip::Short, 2, &node.work_dir());
-    tools.try_upload(&next, &[]).ok().says(&["on only one disk"]);
+    vsctl(&tools, &format!("upload -q {}", next.display())).ok().says(&["on only one disk"]);
     poll_slowly("a failed check", || {
         (doctor_check(&tools, "mirror")["status"] == "failed").then_some(())
     });

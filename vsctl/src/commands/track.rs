@@ -25,7 +25,7 @@ use vsctl_terminal::{
 };
 use vsctl_transfer::scan::sidecars::read::read_sidecar;
 
-use super::job;
+use super::{job, upload::print_warning};
 use crate::{completion, tables::video::track_details};
 
 const AFTER_HELP: &str = "\
@@ -228,7 +228,7 @@ async fn add(
     };
     let added = app.mutate(request, rpc!(meta.add_track)).await?;
     for warning in &added.warnings {
-        app.ui.message(&format!("! {}", sanitize(warning)));
+        print_warning(warning);
     }
 
     let names = added.tracks.join(", ");

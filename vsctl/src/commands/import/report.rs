@@ -26,7 +26,7 @@ use super::{
 };
 use crate::commands::{
     access::seen_by,
-    upload::{batch::is_written_at_the_end, outcome::summary},
+    upload::{batch::is_written_at_the_end, outcome::summary, print_warning},
 };
 
 /// What has become of one video, or of an address that has failed.
@@ -132,7 +132,7 @@ impl<'a> Report<'a> {
             self.uncounted.extend(outcome.video_id());
         }
         for warning in &outcome.warnings {
-            self.app.ui.message(&sanitize(&format!("! {title}: {warning}")));
+            print_warning(&format!("{title}: {warning}"));
         }
         self.add(ImportRow {
             url: pending.url.clone(),

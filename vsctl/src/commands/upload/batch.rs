@@ -47,6 +47,7 @@ use vsctl_transfer::{
 use super::{
     kept,
     outcome::{UPLOAD_OUTCOMES, UploadOutcomeRow, summary},
+    print_warning,
     trashed::{self, OnTrashed, TrashedVideos},
 };
 use crate::commands::access::seen_by;
@@ -470,7 +471,7 @@ impl Batch {
         }
 
         for warning in &row.warnings {
-            app.ui.message(&sanitize(&format!("! {}: {warning}", row.path)));
+            print_warning(&format!("{}: {warning}", row.path));
         }
         for notice in &row.notices {
             app.ui.message(&sanitize(&format!("note: {notice}")));

@@ -19,11 +19,15 @@ use std::{
 
 use clap::{ArgAction, Args, ValueHint};
 use clap_complete::ArgValueCompleter;
-use vs_core::error::{ErrorCode, Exit, Failure};
+use vs_client::cli::complete_hint;
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    text::sanitize,
+};
 use vs_library::folder::{FOLDER_TAG, FolderPath};
 use vsctl_backup::export::read_back::Export;
 use vsctl_base::calls::find_cluster;
-use vsctl_terminal::app::App;
+use vsctl_terminal::{app::App, output};
 use vsctl_transfer::{
     scan::{
         discs::extra::DiscExtra,
@@ -181,7 +185,7 @@ pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit>
 
         kept::print_skipped(&skipped, app);
         for incomplete in exports.iter().filter_map(|export| export.check_complete().err()) {
-            app.ui.message(&vs_core::text::sanitize(&format!("! {incomplete}")));
+            app.ui.message(&sanitize(&format!("! {incomplete}")));
         }
         if args.recursive {
             forecast::print(&new_files, &transfer.options, args.transfer.bwlimit, app).await;
@@ -383,4 +387,10 @@ fn arrange_exports(
         }
     }
     Ok(exports)
+}
+
+/// Prints a warning about something that was stored, also with `--quiet`. Users rely on an upload
+/// without a warning to have all its copies (DSK-2).
+pub(crate) fn print_warning(warning: &str) {
+    output::warn(&complete_hint(&format!("! {}", sanitize(warning))));
 }

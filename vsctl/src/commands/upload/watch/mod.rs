@@ -49,7 +49,7 @@ use vsctl_transfer::{
 };
 
 use self::{healing::Healer, kept::PendingFile};
-use super::batch::Batch;
+use super::{batch::Batch, print_warning};
 use crate::commands::access::seen_by;
 use ledger::{FileState, Ledger, Sent};
 use recovery::RecoveryCheck;
@@ -381,7 +381,7 @@ impl Watcher<'_> {
         };
         let added = self.app.mutate(request, rpc!(meta.add_track)).await?;
         for warning in &added.warnings {
-            self.app.ui.message(&format!("! {}", sanitize(warning)));
+            print_warning(warning);
         }
         Ok(added.tracks.join(", "))
     }
