@@ -10,7 +10,8 @@ use vs_client::{
     rpc,
 };
 use vs_core::{
-    error::{Exit, Failure},
+    error::{ErrorCode, Exit, Failure},
+    state::NodeState,
     text::sanitize,
     unit::duration_in_words,
 };
@@ -40,6 +41,8 @@ Exits 1 when a check fails. A check that could not be made is `unknown`.
 const CLOCK_WARN_MS: u64 = 5_000;
 const CLOCK_FAIL_MS: u64 = 600_000;
 const NODE_TIMEOUT: Duration = Duration::from_secs(25);
+/// How long a node that sends heartbeats may take to accept a connection. It may be busy.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Check cluster, nodes and disks, and suggest fixes
 #[derive(Args, Debug)]
@@ -128,8 +131,9 @@ async fn connect(
     answering: Option<&NodeConnection>,
     app: &App,
 ) -> Result<(Client, v1::Check), Failure> {
+    let deadline = if is_running(node) { CONNECT_TIMEOUT } else { PING_TIMEOUT };
     let connected =
-        Client::connect(app.connector(), std::slice::from_ref(&node.addr), PING_TIMEOUT).await;
+        Client::connect(app.connector(), std::slice::from_ref(&node.addr), deadline).await;
     match (connected, answering.filter(|answering| answering.node.0 == node.id)) {
         (Ok(client), _) => Ok((
             client,
@@ -174,13 +178,27 @@ async fn check_node(
     Ok([reachable, clock].into_iter().chain(answer.items).collect())
 }
 
+/// Whether the cluster has lately heard from a node.
+fn is_running(node: &v1::NodeInfo) -> bool {
+    node.status().is_up() || node.status() == NodeState::Suspect
+}
+
+/// Returns the check `reachable` of a node whose own checks have not arrived.
 fn not_checked(node: &v1::NodeInfo, failure: &Failure) -> v1::Check {
-    finding(
-        "reachable",
-        CheckStatus::Failed,
-        format!("{}: {}", node.addr, failure.what),
-        "start the node; players must also be able to reach its node.advertise address",
-    )
+    let detail = format!("{}: {}", node.addr, failure.what);
+    if failure.code == ErrorCode::Timeout && is_running(node) {
+        let detail = format!("the node is running, but was not checked: {detail}");
+        let remedy = "it may be busy: check its load, and run `vsctl doctor` again";
+        return finding("reachable", CheckStatus::Warning, detail, remedy);
+    }
+
+    let remedy = if node.status().is_up() {
+        "the cluster sees the node as up: check its load, and that this machine and players can \
+         reach its node.advertise address"
+    } else {
+        "start the node; players must also be able to reach its node.advertise address"
+    };
+    finding("reachable", CheckStatus::Failed, detail, remedy)
 }
 
 /// A check that passes is listed only if `--fix` has changed something, or if it tells the address
@@ -216,4 +234,29 @@ fn render_text(rows: &[CheckRow], app: &App) -> String {
         count(CheckStatus::Warning),
         count(CheckStatus::Failed)
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn check_of(state: &str, code: ErrorCode) -> v1::Check {
+        let node = v1::NodeInfo { state: state.to_owned(), ..Default::default() };
+        not_checked(&node, &Failure::new(code, "no response"))
+    }
+
+    #[test]
+    fn a_running_node_that_times_out_is_busy() {
+        let check = check_of("up", ErrorCode::Timeout);
+        assert!(check.status == "warning" && check.remedy.contains("busy"), "{check:?}");
+    }
+
+    #[test]
+    fn only_a_node_that_is_not_up_has_to_be_started() {
+        let down = check_of("down", ErrorCode::Timeout);
+        assert!(down.status == "failed" && down.remedy.starts_with("start the node"), "{down:?}");
+
+        let up = check_of("up", ErrorCode::Unreachable);
+        assert!(up.status == "failed" && !up.remedy.contains("start"), "{up:?}");
+    }
 }

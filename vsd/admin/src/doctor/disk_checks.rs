@@ -19,6 +19,8 @@ use super::{
 
 const INODES_MIN: u64 = 1_000;
 const SYNC_SAMPLES: usize = 5;
+/// No more syncs begin after this time. A busy disk is then reported as slow, and not as dead.
+const SYNC_SAMPLING_MAX: Duration = Duration::from_secs(2);
 /// How many syncs have to fit into an election timeout. A vote takes a sync on both sides, and has
 /// to fit into the shortest election timeout several times.
 const SYNCS_PER_ELECTION_TIMEOUT: u32 = 8;
@@ -141,12 +143,12 @@ fn time_sync(dir: &Path) -> std::io::Result<Duration> {
     let mut file = fs::File::create(&path)?;
     fs::remove_file(path)?;
 
-    let mut times = [Duration::ZERO; SYNC_SAMPLES];
-    for took in &mut times {
+    let mut times = Vec::new();
+    while times.len() < SYNC_SAMPLES && times.iter().sum::<Duration>() < SYNC_SAMPLING_MAX {
         let began = Instant::now();
         file.write_all(&[1; 4096]).and_then(|()| file.sync_data())?;
-        *took = began.elapsed();
+        times.push(began.elapsed());
     }
     times.sort_unstable();
-    Ok(times[SYNC_SAMPLES / 2])
+    Ok(times[times.len() / 2])
 }

@@ -29,7 +29,10 @@ pub(crate) async fn run(config: &Arc<Config>, node: &Node, call: &Call, fix: boo
         &Arc::new(Config { storage: node.store.dirs().storage().clone(), ..Config::clone(config) });
     let for_disks = config.clone();
     let checking = spawn_blocking(move || disk_checks::run(&for_disks));
-    let mut checks = match timeout(DISK_TIMEOUT, checking).await {
+    // One after the other, the checks of a busy node would take longer than `vsctl doctor` waits.
+    let (of_disks, of_node) =
+        tokio::join!(timeout(DISK_TIMEOUT, checking), node_checks::run(config, node, call, fix));
+    let mut checks = match of_disks {
         Ok(Ok(checks)) => checks,
         failed => {
             if let Ok(Err(error)) = failed {
@@ -39,7 +42,7 @@ pub(crate) async fn run(config: &Arc<Config>, node: &Node, call: &Call, fix: boo
             vec![stalled.fail_if(true, "see `dmesg`, and replace the disk")]
         }
     };
-    checks.extend(node_checks::run(config, node, call, fix).await);
+    checks.extend(of_node);
 
     // The findings of the disks already say what that check does, and at once.
     let failed = checks.iter().filter(|it| it.has_failed() && it.name != node_checks::DIRS);

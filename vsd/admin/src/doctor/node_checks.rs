@@ -5,6 +5,7 @@ use std::{fs, path::Path, time::Duration};
 
 use futures::future::join_all;
 use nix::sys::resource::{Resource, getrlimit};
+use tokio::time::timeout;
 use vs_core::{
     id::NodeId,
     sync::lock,
@@ -13,8 +14,13 @@ use vs_core::{
 };
 use vs_wire::v1::{self, disk_finding::Kind};
 use vsd_access::{first_login::ADMIN_TOKEN_FILE, local_users::LOCAL_USERS_CHECK};
-use vsd_base::{call::Call, config::Config, system::wall_ms};
+use vsd_base::{
+    call::Call,
+    config::{Config, HumanDuration, MediaConfig},
+    system::wall_ms,
+};
 use vsd_core_engine::{maintenance::RunState, storage::Stats};
+use vsd_core_media::upload::host::ProcessError;
 use vsd_core_state::meta::table::{Role, renditions::EncoderKind};
 use vsd_library::{
     encode::trials::{Outcome, Trial},
@@ -44,6 +50,9 @@ const ENCODERS: [&str; 4] = ["libx264", "aac", "mjpeg", "webvtt"];
 /// and should fit into the shortest timeout twice.
 const ROUND_TRIPS_PER_ELECTION_TIMEOUT: u32 = 4;
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long the checks wait for ffmpeg, which runs at a low priority and so starves on a busy
+/// machine. It leaves the other checks the time to end before `vsctl doctor` gives the node up.
+const FFMPEG_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// The checks of this node, except those of its disks. With `fix`, it starts an overdue or paused
 /// scrub and restricts access to secret files.
@@ -53,10 +62,9 @@ pub(crate) async fn run(config: &Config, node: &Node, call: &Call, fix: bool) ->
     checks.extend(erasure(node));
     checks.push(scrub(config, node, call, fix).await);
     checks.extend(machine(node));
-    checks.extend(media(config).await);
-    if config.node.roles.contains(&Role::Worker) {
-        checks.push(encoder(&node.encoder_host.trials().await));
-    }
+    let (media, encoder) = tokio::join!(media(config, FFMPEG_TIMEOUT), try_encoder(config, node));
+    checks.extend(media);
+    checks.extend(encoder);
     checks.extend(search_checks::run(config, node).await);
     for failure in node.live.port_failures() {
         checks
@@ -192,7 +200,27 @@ fn machine(node: &Node) -> [Check; 3] {
     ]
 }
 
-async fn media(config: &Config) -> [Check; 3] {
+/// Says that ffmpeg has not finished, which tells nothing about its installation.
+fn ffmpeg_timed_out(waited: Duration) -> String {
+    format!("ffmpeg did not finish within {}; the machine may be busy", duration_in_words(waited))
+}
+
+/// Returns what ffmpeg prints for a flag, which is empty if it fails. The error says why that is
+/// not known.
+async fn ask_ffmpeg(media: &MediaConfig, flag: &str, wait: Duration) -> Result<String, String> {
+    // A stall would be reported as a crash, so the timeout here has to come first.
+    let longer = HumanDuration(2 * wait);
+    let media = MediaConfig { stall_timeout: longer, timeout: longer, ..media.clone() };
+
+    match timeout(wait, output_of(&media, &media.ffmpeg, &[flag], flag)).await {
+        Ok(Ok(output)) => Ok(String::from_utf8_lossy(&output).into_owned()),
+        Ok(Err(ProcessError::Killed(why))) => Err(why),
+        Ok(Err(_)) => Ok(String::new()),
+        Err(_) => Err(ffmpeg_timed_out(wait)),
+    }
+}
+
+async fn media(config: &Config, wait: Duration) -> [Check; 3] {
     let media = &config.media;
     let is_needed =
         config.node.roles.iter().any(|role| !matches!(role, Role::Metadata | Role::Storage));
@@ -204,36 +232,53 @@ async fn media(config: &Config) -> [Check; 3] {
             .collect()
     };
 
-    // If ffmpeg fails, its output counts as empty, which the checks below report.
-    let ask = async |flag| {
-        String::from_utf8_lossy(
-            &output_of(media, &media.ffmpeg, &[flag], flag).await.unwrap_or_default(),
-        )
-        .into_owned()
-    };
-    let (version, encoders) = tokio::join!(ask("-version"), ask("-encoders"));
+    let (version, encoders) =
+        tokio::join!(ask_ffmpeg(media, "-version", wait), ask_ffmpeg(media, "-encoders", wait));
 
     let programs = missing(&[&media.ffmpeg, &media.ffprobe]);
     let wrappers = missing(&["setpriv", "prlimit", "nice"].map(Path::new));
-
-    let is_missing = |name: &&str| !encoders.split_whitespace().any(|word| word == *name);
-    let codecs: Vec<_> =
-        ENCODERS.into_iter().filter(is_missing).map(|name| format!("no {name}")).collect();
-
     let full_build = "install a full build: `apt-get install ffmpeg`";
-    let version = version.split(" Copyright").next().filter(|line| !line.is_empty());
+
+    let ffmpeg = match version {
+        Err(why) if programs.is_empty() => Check::new("ffmpeg", "").unknown_if(true, why),
+        version => {
+            let output = version.unwrap_or_default();
+            let version = output.split(" Copyright").next().filter(|line| !line.is_empty());
+            Check::new("ffmpeg", list_or(&programs, version.unwrap_or("cannot run ffmpeg")))
+                .fail_if(is_needed && (version.is_none() || !programs.is_empty()), full_build)
+        }
+    };
+    let codecs = match encoders {
+        Ok(encoders) => {
+            let is_missing = |name: &&str| !encoders.split_whitespace().any(|word| word == *name);
+            let codecs: Vec<_> =
+                ENCODERS.into_iter().filter(is_missing).map(|name| format!("no {name}")).collect();
+            Check::new("ffmpeg-codecs", list_or(&codecs, "all required codecs are available"))
+                .fail_if(is_needed && !codecs.is_empty(), full_build)
+        }
+        Err(why) => Check::new("ffmpeg-codecs", "").unknown_if(true, why),
+    };
 
     [
-        Check::new("ffmpeg", list_or(&programs, version.unwrap_or("cannot run ffmpeg")))
-            .fail_if(is_needed && (version.is_none() || !programs.is_empty()), full_build),
-        Check::new("ffmpeg-codecs", list_or(&codecs, "all required codecs are available"))
-            .fail_if(is_needed && !codecs.is_empty(), full_build),
+        ffmpeg,
+        codecs,
         Check::new(
             "ffmpeg-limits",
             list_or(&wrappers, "memory, time and file limits are available"),
         )
         .fail_if(is_needed && !wrappers.is_empty(), "apt-get install util-linux coreutils"),
     ]
+}
+
+/// Checks the encoder, if this node is a worker.
+async fn try_encoder(config: &Config, node: &Node) -> Option<Check> {
+    if !config.node.roles.contains(&Role::Worker) {
+        return None;
+    }
+    Some(match timeout(FFMPEG_TIMEOUT, node.encoder_host.trials()).await {
+        Ok(trials) => encoder(&trials),
+        Err(_) => Check::new("encoder", "").unknown_if(true, ffmpeg_timed_out(FFMPEG_TIMEOUT)),
+    })
 }
 
 /// Which encoder makes renditions, and why those before it do not.
@@ -365,4 +410,38 @@ async fn election_timing(config: &Config, node: &Node) -> Check {
          distant machines",
         )
         .unknown_if(times.contains(&None), "not every other voter is reachable")
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::fs::PermissionsExt;
+
+    use super::*;
+
+    /// Returns the checks `ffmpeg` and `ffmpeg-codecs` with a shell script in the place of ffmpeg.
+    async fn check_script(script: &str, wait: Duration) -> [v1::Check; 2] {
+        let scratch = tempfile::tempdir().expect("a scratch folder");
+        let program = scratch.path().join("ffmpeg");
+        fs::write(&program, format!("#!/bin/sh\n{script}\n")).expect("it is written");
+        fs::set_permissions(&program, fs::Permissions::from_mode(0o700)).expect("it is ours");
+
+        let mut config = Config::default();
+        config.media.ffmpeg.clone_from(&program);
+        config.media.ffprobe = program;
+        config.media.stall_timeout = HumanDuration(wait / 2);
+        let [ffmpeg, codecs, _] = media(&config, wait).await;
+        [ffmpeg, codecs].map(Check::into_wire)
+    }
+
+    #[tokio::test]
+    async fn a_slow_ffmpeg_is_unknown_and_has_not_failed() {
+        let checks = check_script("exec sleep 60", Duration::from_millis(200)).await;
+        assert!(checks.iter().all(|check| check.is_unknown), "{checks:?}");
+    }
+
+    #[tokio::test]
+    async fn a_broken_ffmpeg_has_failed() {
+        let checks = check_script("exit 1", Duration::from_secs(60)).await;
+        assert!(checks.iter().all(|check| check.status == "failed"), "{checks:?}");
+    }
 }
