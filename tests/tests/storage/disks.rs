@@ -169,7 +169,7 @@ fn a_full_disk_can_still_be_read_and_videos_removed() {
     fs::rename(node.data_dir(), &kept)
         .and_then(|()| fs::create_dir(node.data_dir()))
         .expect("the folder is replaced");
-    let Some(mount) = Mount::new(&node.data_dir(), "1700m") else { return };
+    let Some(mount) = Mount::new(&node.data_dir(), "1g") else { return };
     program::run(program::bare("cp").arg("-a").arg(kept.join(".")).arg(node.data_dir())).ok();
     node.restart();
     wait_for("the metadata reserve", || {
