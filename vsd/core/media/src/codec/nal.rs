@@ -11,7 +11,7 @@ pub const HEVC_VPS: u8 = 32;
 pub const HEVC_SPS: u8 = 33;
 pub const HEVC_PPS: u8 = 34;
 
-const START_CODE: [u8; 3] = [0, 0, 1];
+pub(crate) const START_CODE: [u8; 3] = [0, 0, 1];
 
 pub fn h264_type(unit: &[u8]) -> u8 {
     unit.first().map_or(0, |header| header & 0x1f)

@@ -131,15 +131,17 @@ fn is_recognised(kind: usize, payload: &[u8]) -> bool {
     match kind {
         FILLER_MESSAGE => payload.iter().all(|byte| *byte == 0xff),
         REGISTERED_MESSAGE => KNOWN_PROVIDERS.iter().any(|code| payload.starts_with(code)),
-        UNREGISTERED_MESSAGE => payload.split_first_chunk().is_some_and(|(uuid, content)| {
-            match u128::from_be_bytes(*uuid) {
-                AVC_INTRA_UUID => {
-                    content.iter().skip(4).all(|byte| AVC_INTRA_FILLER.contains(byte))
-                }
-                uuid => ENCODER_UUIDS.contains(&uuid),
-            }
-        }),
+        UNREGISTERED_MESSAGE => is_from_known_encoder(payload),
         _ => PICTURE_MESSAGES.iter().any(|kinds| kinds.contains(&kind)),
+    }
+}
+
+/// Judges a message of unregistered user data, which begins with the UUID of its writer.
+fn is_from_known_encoder(payload: &[u8]) -> bool {
+    let Some((uuid, content)) = payload.split_first_chunk() else { return false };
+    match u128::from_be_bytes(*uuid) {
+        AVC_INTRA_UUID => content.iter().skip(4).all(|byte| AVC_INTRA_FILLER.contains(byte)),
+        uuid => ENCODER_UUIDS.contains(&uuid),
     }
 }
 

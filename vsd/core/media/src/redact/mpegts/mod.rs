@@ -53,11 +53,13 @@ pub(super) async fn redact(
     let mut is_in_sync = false;
     while at < file.file_bytes {
         let block = file.get(at..at + BLOCK_BYTES).await?;
-        let is_last = at + block.len() as u64 == file.file_bytes;
 
-        // What is left of the block is read again with the next one, since a packet or a row of them may begin in it.
+        // The tail of a block is read again with the next one, since a packet or a row of them may begin in it.
+        let is_last = at + block.len() as u64 == file.file_bytes;
+        let tail_bytes = if is_last { 0 } else { PACKETS_TO_SYNC * framing.bytes() };
+
         let mut rest = &block[..];
-        while !rest.is_empty() && (is_last || rest.len() > PACKETS_TO_SYNC * framing.bytes()) {
+        while rest.len() > tail_bytes {
             let start = at + offset_in(&block, rest);
             let done = if is_in_sync {
                 let done = walk.redact_packets(framing, start, rest, blanks)?;
@@ -65,12 +67,7 @@ pub(super) async fn redact(
                 done
             } else {
                 let found = framing.find_packets(rest);
-                let searched = if is_last {
-                    rest.len()
-                } else {
-                    rest.len() - PACKETS_TO_SYNC * framing.bytes()
-                };
-                let junk = &rest[..found.unwrap_or(searched)];
+                let junk = &rest[..found.unwrap_or(rest.len() - tail_bytes)];
                 blanks.zero(start, junk);
                 is_in_sync = found.is_some();
                 junk.len()

@@ -4,6 +4,11 @@ use crate::redact::blanks::{BlanksBuilder, offset_in};
 
 pub(super) const SYNC_BYTE: u8 = 0x47;
 
+/// Reads a PID, which is the low 13 bits of two bytes.
+pub(super) fn pid(high: u8, low: u8) -> u16 {
+    u16::from_be_bytes([high & 0x1f, low])
+}
+
 #[derive(Debug)]
 pub(super) struct Packet<'a> {
     offset: u64,
@@ -26,7 +31,7 @@ impl<'a> Packet<'a> {
         let adaptation_bytes =
             if flags & HAS_ADAPTATION == 0 { 0 } else { *payload.split_off_first()? };
         let adaptation = payload.split_off(..usize::from(adaptation_bytes))?;
-        let pid = u16::from_be_bytes([high & 0x1f, low]);
+        let pid = pid(high, low);
         Some(Self { offset, bytes, pid, starts_unit: high & 0x40 != 0, adaptation, payload })
     }
 

@@ -3,14 +3,15 @@
 use memchr::memmem;
 
 use super::packet::Packet;
-use crate::redact::{
-    blanks::{BlanksBuilder, index_of},
-    error::{DAMAGED, RedactError},
-    units::NalCodec,
-    window::{PART_BYTES_MAX, TOO_LARGE},
+use crate::{
+    codec::nal::START_CODE,
+    redact::{
+        blanks::{BlanksBuilder, index_of},
+        error::{DAMAGED, RedactError},
+        units::NalCodec,
+        window::{PART_BYTES_MAX, TOO_LARGE},
+    },
 };
-
-const START_CODE: &[u8] = b"\0\0\x01";
 
 #[derive(Debug)]
 pub(super) struct PictureStream {
@@ -38,7 +39,7 @@ impl PictureStream {
             data = packet.behind_pes_header().ok_or(DAMAGED)?;
 
             // The last unit may continue in this PES packet, so it waits.
-            if let Some(last_unit) = memmem::rfind(&self.pending[self.searched..], START_CODE) {
+            if let Some(last_unit) = memmem::rfind(&self.pending[self.searched..], &START_CODE) {
                 self.redact_up_to(self.searched + last_unit, blanks);
             }
             self.searched = self.pending.len();
@@ -62,7 +63,7 @@ impl PictureStream {
         let stream = &self.pending[..end];
 
         // A recording may begin within a unit, whose type is then unknown.
-        let first_unit = memmem::find(stream, START_CODE).unwrap_or(end);
+        let first_unit = memmem::find(stream, &START_CODE).unwrap_or(end);
         self.overwrite(0, &vec![0; first_unit], blanks);
         for (at, unit) in self.codec.redacted_in_stream(stream) {
             self.overwrite(index_of(at), &unit, blanks);

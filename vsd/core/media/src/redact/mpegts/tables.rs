@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::packet::Packet;
+use super::packet::{Packet, pid};
 use crate::redact::{
     blanks::BlanksBuilder, error::RedactError, tags::is_harmless_value, units::NalCodec,
 };
@@ -51,20 +51,15 @@ impl Pids {
             return Ok(());
         }
 
-        // Both tables have five bytes before their entries, and a checksum behind them.
-        let entries = || {
-            Section::of(packet)?
-                .content
-                .get(5..)?
-                .split_last_chunk::<4>()
-                .map(|(entries, _)| entries)
-        };
         match packet.payload {
-            [0, PROGRAMME_LIST, ..] => entries().map(|entries| self.learn_list(entries)),
-            [0, PROGRAMME_MAP, ..] => entries().and_then(|entries| self.learn_map(entries)),
-            _ => Some(()),
+            [0, PROGRAMME_LIST, ..] => self.learn_list(entries_of(packet).ok_or(UNKNOWN_TABLE)?),
+            [0, PROGRAMME_MAP, ..] => {
+                let entries = entries_of(packet).ok_or(UNKNOWN_TABLE)?;
+                self.learn_map(entries).ok_or(UNKNOWN_TABLE)?;
+            }
+            _ => {}
         }
-        .ok_or(UNKNOWN_TABLE)
+        Ok(())
     }
 
     fn learn_list(&mut self, entries: &[u8]) {
@@ -78,22 +73,23 @@ impl Pids {
 
     fn learn_map(&mut self, entries: &[u8]) -> Option<()> {
         let mut rest = entries.get(2..)?;
-        let is_blu_ray = take_descriptors(&mut rest)?
-            .iter()
-            .any(|it| matches!(it, (0x05, [b'H', b'D', b'M', b'V', ..])));
+        let of_programme = take_descriptors(&mut rest)?;
+        let is_blu_ray =
+            of_programme.iter().any(|it| matches!(it, (0x05, [b'H', b'D', b'M', b'V', ..])));
 
         while let Some(&[stream_type, high, low]) = rest.split_off(..3) {
-            self.0.insert(
-                pid(high, low),
-                role_of_stream(stream_type, is_blu_ray, &take_descriptors(&mut rest)?),
-            );
+            let descriptors = take_descriptors(&mut rest)?;
+            self.0.insert(pid(high, low), role_of_stream(stream_type, is_blu_ray, &descriptors));
         }
         Some(())
     }
 }
 
-fn pid(high: u8, low: u8) -> u16 {
-    u16::from_be_bytes([high & 0x1f, low])
+/// Returns the entries of the programme list or of a programme map. Both have five bytes before them, and a checksum behind.
+fn entries_of<'a>(packet: &Packet<'a>) -> Option<&'a [u8]> {
+    let content = Section::of(packet)?.content;
+    let (entries, _checksum) = content.get(5..)?.split_last_chunk::<4>()?;
+    Some(entries)
 }
 
 /// Splits off bytes behind a length of 12 bits.

@@ -193,7 +193,7 @@ pub(super) fn as_broken_link(frame: &[u8]) -> Bytes {
 /// cannot be told to do.
 fn renumber(unit: &[u8]) -> Option<Vec<u8>> {
     let (header, escaped) = unit.split_at_checked(HEVC_UNIT_HEADER_BYTES)?;
-    let mut payload = unescape(escaped);
+    let mut payload = nal::unescaped(escaped);
 
     // The id of a VPS has four plain bits, with which it and an SPS begin.
     match hevc_type(unit) {
@@ -227,19 +227,6 @@ fn replace_id(payload: &mut Vec<u8>, bit: usize) -> Option<()> {
     let widened = (before << 9 | 0b1_0000) << bits_behind | behind;
     payload.splice(at..=at, widened.to_be_bytes());
     Some(())
-}
-
-/// Removes the 3 with which a unit avoids the bytes of a start code.
-fn unescape(escaped: &[u8]) -> Vec<u8> {
-    let mut payload = Vec::with_capacity(escaped.len());
-    let mut zeros = 0;
-    for &byte in escaped {
-        if zeros < 2 || byte != 3 {
-            payload.push(byte);
-        }
-        zeros = if byte == 0 { zeros + 1 } else { 0 };
-    }
-    payload
 }
 
 fn take_u16(bytes: &mut &[u8]) -> Option<u16> {
@@ -297,7 +284,7 @@ mod tests {
         fn escaping_avoids_start_codes_and_can_be_undone(payload in vec(0_u8..5, 0..20)) {
             let escaped = nal::escaped(&payload);
             prop_assert!(escaped.windows(3).all(|bytes| bytes > &[0, 0, 2][..]));
-            prop_assert_eq!(unescape(&escaped), payload);
+            prop_assert_eq!(nal::unescaped(&escaped), payload);
         }
 
         #[test]
