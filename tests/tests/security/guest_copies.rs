@@ -22,7 +22,7 @@ fn has_marker(bytes: &[u8]) -> bool {
     MARKER.as_bytes().windows(8).any(|part| bytes.windows(8).any(|window| window == part))
 }
 
-/// Returns the hashes of the decoded frames and audio, or of those streams that `maps` selects.
+/// Returns the hashes of the decoded frames in the streams that `maps` selects.
 fn decoded(file: &Path, maps: &str) -> Vec<String> {
     let mut hashing = program::bare("ffmpeg");
     hashing.args(["-nostdin", "-v", "fatal", "-i"]).arg(file).args(maps.split(' '));

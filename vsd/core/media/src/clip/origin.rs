@@ -46,11 +46,13 @@ impl Origin {
         let Camera { make, model, place, .. } = &self.camera;
         let date = &self.date.map(|date| date.to_string());
 
-        let mut keys = Vec::new();
-        let mut items = Vec::new();
         let own = [(DATE_TAG, date), (MAKE_TAG, make), (MODEL_TAG, model), (PLACE_TAG, place)];
         let own = own.into_iter().filter_map(|(key, value)| Some((key, value.as_ref()?)));
-        for (key, value) in own.chain(self.notes.iter().map(|(key, value)| (key.as_str(), value))) {
+        let notes = self.notes.iter().map(|(key, value)| (key.as_str(), value));
+
+        let mut keys = Vec::new();
+        let mut items = Vec::new();
+        for (key, value) in own.chain(notes) {
             keys.push(boxed(b"mdta", &[key.as_bytes()]));
             let data = boxed(b"data", &[&words(&[UTF_8, 0]), value.as_bytes()]);
             items.extend(boxed(&word(keys.len()).to_be_bytes(), &[&data]));

@@ -69,15 +69,14 @@ pub(super) async fn redact(
     let mut has_footer = false;
 
     let mut start = 0;
-    while let Some((key, header_bytes, length)) =
-        parse_header(&file.get(start..start + HEADER_BYTES_MAX).await?)
-    {
-        let value_start = start + header_bytes;
+    while let Some(header) = Header::parse(&file.get(start..start + HEADER_BYTES_MAX).await?) {
+        let length = header.value_bytes;
+        let value_start = start + header.bytes;
         let end =
             value_start.checked_add(length).filter(|end| *end <= file.file_bytes).ok_or(DAMAGED)?;
         let value = value_start..end;
 
-        let role = role_of(&key);
+        let role = role_of(&header.key);
         has_media |= matches!(role, Role::Picture | Role::Audio);
         has_footer |= role == Role::Footer;
         match role {
@@ -118,17 +117,28 @@ fn is_h264(frame: &[u8]) -> bool {
     matches!(frame, [0, 0, 0, 1, 1..0x80, ..] | [0, 0, 1, 1..0x80, ..])
 }
 
-/// Returns the key of a packet, the length of its header, and the length of its value.
-fn parse_header(head: &[u8]) -> Option<(Key, u64, u64)> {
-    let (key, rest) =
-        head.split_first_chunk::<16>().filter(|(key, _)| key.starts_with(&SMPTE_PREFIX))?;
+/// The key and the length with which a packet begins.
+#[derive(Debug)]
+struct Header {
+    key: Key,
+    /// The length of the header itself.
+    bytes: u64,
+    value_bytes: u64,
+}
 
-    // A length is one byte below 128, or else 128 plus the number of bytes that follow.
-    let (first, rest) = rest.split_first()?;
-    Some(match first.checked_sub(0x80) {
-        None => (*key, 17, (*first).into()),
-        Some(bytes) => (*key, 17 + u64::from(bytes), big_endian(rest.get(..bytes.into())?)),
-    })
+impl Header {
+    fn parse(head: &[u8]) -> Option<Self> {
+        let (&key, rest) =
+            head.split_first_chunk::<16>().filter(|(key, _)| key.starts_with(&SMPTE_PREFIX))?;
+
+        // A length is one byte below 128, or else 128 plus the number of bytes that follow.
+        let (&first, rest) = rest.split_first()?;
+        let Some(following) = first.checked_sub(0x80) else {
+            return Some(Self { key, bytes: 17, value_bytes: first.into() });
+        };
+        let value_bytes = big_endian(rest.get(..following.into())?);
+        Some(Self { key, bytes: 17 + u64::from(following), value_bytes })
+    }
 }
 
 /// Returns the tags that stand for items of SMPTE's public dictionary, except positions, and for Apple's items of HDR.

@@ -66,10 +66,10 @@ pub(super) fn is_harmless_value(value: &[u8]) -> bool {
 /// Whether these bytes are an XMP packet that uses only known namespaces and tells no place.
 pub(super) fn is_harmless_xmp(packet: &[u8]) -> bool {
     let is_known = |declaration_at: usize| {
-        let mut quoted = packet
-            [declaration_at..packet.len().min(declaration_at + DECLARATION_BYTES_MAX)]
-            .split(|byte| matches!(byte, b'"' | b'\''));
-        let uri = quoted.nth(1).unwrap_or_default();
+        let end = packet.len().min(declaration_at + DECLARATION_BYTES_MAX);
+        let declaration = &packet[declaration_at..end];
+        let is_quote = |byte: &u8| matches!(byte, b'"' | b'\'');
+        let uri = declaration.split(is_quote).nth(1).unwrap_or_default();
         KNOWN_NAMESPACES.iter().any(|known| uri.starts_with(known.as_bytes()))
     };
 

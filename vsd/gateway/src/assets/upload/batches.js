@@ -83,7 +83,11 @@ function save(batches) {
       excess -= 1;
     }
   }
-  while (excess > 0) excess -= kept.splice(0, 1).reduce((files, batch) => files + size(batch), 0);
+
+  while (excess > 0) {
+    excess -= size(kept[0]);
+    kept.shift();
+  }
 
   changes.clear();
   localStorage.setItem(STORAGE_KEY, JSON.stringify(kept));

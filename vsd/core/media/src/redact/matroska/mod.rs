@@ -78,14 +78,17 @@ pub(super) async fn redact(
             segment_end = element.content.end;
         }
 
-        let step = walk.visit(&element, file, blanks).await?;
-        if step == Step::Void {
-            void(element.range(), blanks);
-        }
-        if step == Step::Enter {
-            walk.group = element.content.clone();
-        }
-        at = if step == Step::Enter { element.content.start } else { element.content.end };
+        at = match walk.visit(&element, file, blanks).await? {
+            Step::Enter => {
+                walk.group = element.content.clone();
+                element.content.start
+            }
+            Step::Keep => element.content.end,
+            Step::Void => {
+                void(element.range(), blanks);
+                element.content.end
+            }
+        };
 
         if walk.cues.len() + walk.checksums.len() > REMEMBERED_MAX {
             return Err(TOO_MANY_PARTS);
@@ -207,11 +210,8 @@ impl Walk {
 
     /// Removes the tracks of telemetry, and then the checksums of everything that has changed.
     fn finish(self, blanks: &mut BlanksBuilder) -> Result<(), RedactError> {
-        if !self
-            .tracks
-            .values()
-            .any(|track| matches!(track.content, Content::Units(_) | Content::Frames))
-        {
+        let is_media = |track: &Track| matches!(track.content, Content::Units(_) | Content::Frames);
+        if !self.tracks.values().any(is_media) {
             return Err(UNKNOWN_CODEC);
         }
 

@@ -5,7 +5,7 @@ use std::ops::Range;
 use vs_core::media::boxes::{BoxHeader, boxes};
 
 use super::{
-    index::{DATA_IN_FRAGMENTS, Index, Sample},
+    index::{DATA_IN_FRAGMENTS, Index, Sample, Track},
     sample_entry::Content,
 };
 use crate::redact::{
@@ -49,33 +49,7 @@ pub(super) async fn redact(
             redact_gap(file, at..range.start, blanks).await?;
             at = range.end;
 
-            let track = &mut index.tracks[*track];
-            match track.content {
-                Content::Units(format) => {
-                    if !format.redact(range.start, &file.get(range.clone()).await?, blanks) {
-                        return Err(DAMAGED);
-                    }
-                }
-                Content::Mpeg4 => {
-                    // Each frame of MPEG-1, MPEG-2 and MPEG-4 begins with a start code.
-                    if file.get(range.start..range.start + 2).await? != [0, 0][..] {
-                        return Err(UNKNOWN_CODEC);
-                    }
-                }
-                Content::Text => {
-                    let sample = file.get(range.clone()).await?;
-                    let cue = match cue_of(&sample) {
-                        // The title of a chapter is often a time or a date.
-                        Cue::Data if track.has_chapters && is_harmless_value(&sample) => Cue::Words,
-                        cue => cue,
-                    };
-                    track.cues.add(cue);
-                    if cue == Cue::Withheld {
-                        blank_cue(range, blanks);
-                    }
-                }
-                Content::Frames | Content::Auxiliary => {}
-            }
+            redact_sample(file, range, &mut index.tracks[*track], blanks).await?;
         }
         redact_gap(file, at..mdat.end, blanks).await?;
     }
@@ -84,6 +58,41 @@ pub(super) async fn redact(
     }
 
     remove_telemetry(&index, blanks)
+}
+
+async fn redact_sample(
+    file: &mut Window<'_>,
+    range: &Range<u64>,
+    track: &mut Track,
+    blanks: &mut BlanksBuilder,
+) -> Result<(), RedactError> {
+    match track.content {
+        Content::Units(format) => {
+            if !format.redact(range.start, &file.get(range.clone()).await?, blanks) {
+                return Err(DAMAGED);
+            }
+        }
+        Content::Mpeg4 => {
+            // Each frame of MPEG-1, MPEG-2 and MPEG-4 begins with a start code.
+            if file.get(range.start..range.start + 2).await? != [0, 0][..] {
+                return Err(UNKNOWN_CODEC);
+            }
+        }
+        Content::Text => {
+            let sample = file.get(range.clone()).await?;
+            let cue = match cue_of(&sample) {
+                // The title of a chapter is often a time or a date.
+                Cue::Data if track.has_chapters && is_harmless_value(&sample) => Cue::Words,
+                cue => cue,
+            };
+            track.cues.add(cue);
+            if cue == Cue::Withheld {
+                blank_cue(range, blanks);
+            }
+        }
+        Content::Frames | Content::Auxiliary => {}
+    }
+    Ok(())
 }
 
 /// Replaces a cue by spaces. Decoders would take zeros behind an empty text for a damaged style.
