@@ -18,7 +18,7 @@ use vsd_core_media::{
 use vsd_core_state::access::caller::Caller;
 
 use super::{
-    guest_copy_cache::GuestCopy,
+    guest_copy_cache::{GuestCopy, Verdict},
     media::{ByteStream, Media},
 };
 
@@ -48,11 +48,10 @@ impl<'a> Download<'a> {
             return Ok(Self { media, track, extent, guest_copy: None });
         }
 
-        let copy = media.guest_copy(track).await?;
-        let guest_copy = match &*copy {
-            GuestCopy::Refused(why) => return Err(RedactError::Unrecognised(why).into_failure()),
-            GuestCopy::Redacted(blanks) if blanks.is_empty() => None,
-            GuestCopy::Redacted(_) | GuestCopy::Substitute(_) => Some(copy),
+        let guest_copy = match media.guest_copy(track).await? {
+            Verdict::Refused(why) => return Err(RedactError::Unrecognised(why).into_failure()),
+            Verdict::Allowed(copy) if copy.is_identical() => None,
+            Verdict::Allowed(copy) => Some(copy),
         };
         Ok(Self { media, track, extent, guest_copy })
     }
@@ -124,12 +123,12 @@ impl<'a> Download<'a> {
 
 /// Overwrites the blanks of a guest's copy in bytes that begin at `offset`.
 fn blanked(stored: ByteStream, mut offset: u64, copy: Arc<GuestCopy>) -> ByteStream {
-    let blank = move |stored: Result<Bytes, Failure>| {
-        let bytes = copy.blanks()?.apply(offset, stored?);
+    let blank = move |stored: Bytes| {
+        let bytes = copy.blanks().apply(offset, stored);
         offset += bytes.len() as u64;
-        Ok(bytes)
+        bytes
     };
-    stored.map(blank).boxed()
+    stored.map_ok(blank).boxed()
 }
 
 /// Returns the init segment of a track for a player.

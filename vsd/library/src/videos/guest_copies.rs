@@ -22,7 +22,7 @@ use vsd_core_media::{
 use vsd_core_state::access::caller::Caller;
 
 use super::{
-    guest_copy_cache::{DownloadForecast, GuestCopy},
+    guest_copy_cache::{DownloadForecast, GuestCopy, Verdict},
     media::Media,
     reader::NodeReader,
     service::Library,
@@ -46,10 +46,7 @@ impl Media {
     }
 
     /// Returns what a guest gets instead of the original. The first call waits until the file has been checked.
-    pub(super) async fn guest_copy(
-        self: &Arc<Self>,
-        original: &Track,
-    ) -> Result<Arc<GuestCopy>, Failure> {
+    pub(super) async fn guest_copy(self: &Arc<Self>, original: &Track) -> Result<Verdict, Failure> {
         let media = self.clone();
         let original = original.clone();
 
@@ -63,7 +60,7 @@ impl Media {
         checked.map_err(Arc::unwrap_or_clone)
     }
 
-    async fn check(self: &Arc<Self>, original: &Track) -> Result<Arc<GuestCopy>, Failure> {
+    async fn check(self: &Arc<Self>, original: &Track) -> Result<Verdict, Failure> {
         let _slot = self.reader.guest_copies.check_slots.acquire().await;
 
         let read = |range| {
@@ -71,19 +68,19 @@ impl Media {
             blocks.map(|blocks| Ok(Bytes::from(blocks?.concat()))).boxed()
         };
         let why = match find_blanks(&original.codec, original.bytes, &read).await {
-            Ok(blanks) => return Ok(Arc::new(GuestCopy::Redacted(blanks))),
+            Ok(blanks) => return Ok(Verdict::Allowed(Arc::new(GuestCopy::Redacted(blanks)))),
             Err(RedactError::Unreadable(failure)) => return Err(failure),
             Err(RedactError::Unrecognised(why)) => why,
         };
 
         let Ok(presentation) = self.playable() else {
-            return Ok(Arc::new(GuestCopy::Refused(why)));
+            return Ok(Verdict::Refused(why));
         };
         let planned = Substitute::plan(presentation, |it| self.read(&it.track, it.bytes.clone()));
         match planned.await {
-            Ok(substitute) => Ok(Arc::new(GuestCopy::Substitute(substitute))),
+            Ok(substitute) => Ok(Verdict::Allowed(Arc::new(GuestCopy::Substitute(substitute)))),
             Err(RedactError::Unreadable(failure)) => Err(failure),
-            Err(RedactError::Unrecognised(why)) => Ok(Arc::new(GuestCopy::Refused(why))),
+            Err(RedactError::Unrecognised(why)) => Ok(Verdict::Refused(why)),
         }
     }
 }
@@ -126,7 +123,7 @@ impl<'a> DownloadForecaster<'a> {
         }
 
         Some(match tokio::time::timeout_at(self.deadline, media.guest_copy(original)).await {
-            Ok(Ok(copy)) => copy.forecast(),
+            Ok(Ok(verdict)) => verdict.forecast(),
             Ok(Err(_)) | Err(_) => DownloadForecast::Unknown,
         })
     }

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use moka::future::Cache;
 use tokio::sync::Semaphore;
-use vs_core::{error::Failure, hash::Hash};
-use vsd_core_media::redact::{Blanks, RedactError, Substitute};
+use vs_core::hash::Hash;
+use vsd_core_media::redact::{Blanks, Substitute};
 
 const CACHE_BYTES: u64 = 256 << 20;
 /// What an entry of the cache costs beside its content.
@@ -19,6 +19,12 @@ pub(super) enum GuestCopy {
     /// The original with these ranges overwritten. Without any, it is identical.
     Redacted(Blanks),
     Substitute(Substitute),
+}
+
+/// The result of checking an original.
+#[derive(Clone, Debug)]
+pub(super) enum Verdict {
+    Allowed(Arc<GuestCopy>),
     /// The original cannot be redacted for this reason, and there are no tracks for a substitute.
     Refused(&'static str),
 }
@@ -39,29 +45,35 @@ impl GuestCopy {
         if let Self::Substitute(substitute) = self { Some(substitute) } else { None }
     }
 
-    /// Returns what is overwritten, or the refusal that a guest gets.
-    pub(super) fn blanks(&self) -> Result<&Blanks, Failure> {
+    /// Returns what is overwritten.
+    pub(super) fn blanks(&self) -> &Blanks {
         match self {
-            Self::Redacted(blanks) => Ok(blanks),
-            Self::Substitute(substitute) => Ok(substitute.blanks()),
-            Self::Refused(why) => Err(RedactError::Unrecognised(why).into_failure()),
+            Self::Redacted(blanks) => blanks,
+            Self::Substitute(substitute) => substitute.blanks(),
         }
     }
 
+    /// Whether a guest gets the original as it is.
+    pub(super) fn is_identical(&self) -> bool {
+        matches!(self, Self::Redacted(blanks) if blanks.is_empty())
+    }
+}
+
+impl Verdict {
     pub(super) fn forecast(&self) -> DownloadForecast {
-        match self {
-            Self::Redacted(blanks) if blanks.is_empty() => DownloadForecast::Identical,
-            Self::Redacted(_) => DownloadForecast::Redacted,
-            Self::Substitute(_) => DownloadForecast::Substitute,
-            Self::Refused(_) => DownloadForecast::Refused,
+        let Self::Allowed(copy) = self else { return DownloadForecast::Refused };
+        match &**copy {
+            GuestCopy::Redacted(_) if copy.is_identical() => DownloadForecast::Identical,
+            GuestCopy::Redacted(_) => DownloadForecast::Redacted,
+            GuestCopy::Substitute(_) => DownloadForecast::Substitute,
         }
     }
 
     fn memory_bytes(&self) -> usize {
-        match self {
-            Self::Redacted(blanks) => blanks.memory_bytes(),
-            Self::Substitute(substitute) => substitute.memory_bytes(),
-            Self::Refused(_) => 0,
+        let Self::Allowed(copy) = self else { return 0 };
+        match &**copy {
+            GuestCopy::Redacted(blanks) => blanks.memory_bytes(),
+            GuestCopy::Substitute(substitute) => substitute.memory_bytes(),
         }
     }
 }
@@ -69,16 +81,15 @@ impl GuestCopy {
 /// The copies that this node has worked out, by the hashes of their sources.
 #[derive(Debug)]
 pub(super) struct GuestCopies {
-    pub(super) cache: Cache<Hash, Arc<GuestCopy>>,
+    pub(super) cache: Cache<Hash, Verdict>,
     pub(super) check_slots: Semaphore,
 }
 
 impl Default for GuestCopies {
     fn default() -> Self {
-        let cache =
-            Cache::builder().max_capacity(CACHE_BYTES).weigher(|_, copy: &Arc<GuestCopy>| {
-                (ENTRY_BYTES + copy.memory_bytes()).try_into().unwrap_or(u32::MAX)
-            });
+        let cache = Cache::builder().max_capacity(CACHE_BYTES).weigher(|_, verdict: &Verdict| {
+            (ENTRY_BYTES + verdict.memory_bytes()).try_into().unwrap_or(u32::MAX)
+        });
         Self { cache: cache.build(), check_slots: Semaphore::new(CHECKS_MAX) }
     }
 }
