@@ -3,7 +3,7 @@
 use std::fs;
 
 use vs_tests::{
-    Node, Tools, http,
+    Cluster, Node, Tools, http,
     line::{must, text, vsctl},
     program, sha256,
     wait::poll_slowly,
@@ -284,6 +284,37 @@ fn a_trim_takes_the_subtitle_files_away_and_the_edit_page_removes_others() {
     tools.shell("cat back/Party.nfo").ok().says(&["Party.nfo"]);
     must(tools, &format!("restore {}", text(&tools.ls(&["--filter", "status=trashed"])[0]["id"])));
     assert_eq!(kept_names(tools, &id), ["Party.dng", "Party.nfo"]);
+}
+
+#[test]
+fn two_nodes_that_remove_files_of_one_pack_do_not_undo_each_other() {
+    let cluster = Cluster::start(2, &[]);
+    let tools = cluster.tools(0);
+    write_video(tools, "Party.mp4");
+    for name in ["Party.dng", "Party.nfo", "Party.prproj"] {
+        write(tools, name, name);
+    }
+    must(tools, "upload -r videos");
+    let id = id_of(tools, "Party");
+
+    let path = format!("/edit/{id}/remove-file");
+    let headers = [("content-type", "application/x-www-form-urlencoded")];
+    std::thread::scope(|scope| {
+        for (at, name) in ["Party.dng", "Party.nfo"].into_iter().enumerate() {
+            let addr = cluster.node(at).addr();
+            let hash = sha256(&tools.home().join("videos").join(name));
+            let body = format!("sha256={hash}&confirmed=true");
+            let (path, headers) = (&path, &headers);
+            scope.spawn(move || {
+                let removed = http::ask(addr, "POST", path, headers, body.as_bytes());
+                assert_eq!(removed.expect("it answers").status, 303);
+            });
+        }
+    });
+
+    let mut kept = kept_names(tools, &id);
+    kept.dedup();
+    assert_eq!(kept, ["Party.mp4", "Party.prproj"]);
 }
 
 #[test]

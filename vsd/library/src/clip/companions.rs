@@ -4,6 +4,8 @@
 //!
 //! Invariant: a pack is removed only after the packs that replace it are stored.
 
+use std::collections::BTreeSet;
+
 use futures::{StreamExt, stream};
 use tokio::task::block_in_place;
 use vs_core::{
@@ -22,16 +24,15 @@ use vs_library::{
 };
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call};
-use vsd_core_state::{
-    access::caller::Caller,
-    meta::{Command, View, table::VideoRecord},
-};
+use vsd_core_state::meta::{Command, View, table::VideoRecord};
 
 use super::{details::redundancy_of, file::unreadable_original, service::Clipper};
 use crate::videos::{change::Change, find::find_own_video, media::Media};
 
 /// The most files that one notice names.
 const NAMES_MAX: usize = 10;
+/// How often a removal looks for its file. Only a concurrent removal makes it find the file a second time.
+const REPACK_ROUNDS_MAX: usize = 5;
 
 impl Clipper {
     /// Gives the subtitle files of a video packs of their own, which a trim leaves with the uncut video like its proxies.
@@ -74,41 +75,73 @@ impl Clipper {
         video: &str,
         sha256: Hash,
     ) -> Result<(), Failure> {
-        // Of two removals at once, each would write a pack that has the other's file.
         let _turn = self.repacking.lock().await;
 
-        let state = self.uploader.meta().read().await?;
-        let video = find_own_video(&state.view(), &call.caller, video)?;
-        let is_removed = |file: &KeptFile| matches!(file.content, Content::Part(extent) if extent.sha256 == sha256);
-        let mut records = state.view().packs_of(video.id)?;
-        records.retain(|record| {
-            record.trashed.is_none() && record.kept_files().iter().any(is_removed)
-        });
-        if records.is_empty() {
-            return Err(Failure::new(ErrorCode::NotFound, "the video no longer has this file"));
+        // Another node may repack at the same time, and write a pack that still has this file.
+        for round in 0..REPACK_ROUNDS_MAX {
+            let state = self.uploader.meta().read().await?;
+            let video = find_own_video(&state.view(), &call.caller, video)?;
+            let mut records = live_packs(&state.view(), video.id)?;
+            let known = BTreeSet::from_iter(records.iter().map(|record| record.id));
+
+            records.retain(|record| record.kept_files().iter().any(|file| has_hash(file, sha256)));
+            match (records.is_empty(), round) {
+                (true, 0) => {
+                    return Err(Failure::new(
+                        ErrorCode::NotFound,
+                        "the video no longer has this file",
+                    ));
+                }
+                (true, _) => return Ok(()),
+                (false, _) => {}
+            }
+            for record in &records {
+                self.repack_without(call, &video, record, sha256, &known).await?;
+            }
         }
+        Err(Failure::new(ErrorCode::Conflict, "the video's files were changed concurrently")
+            .hint("try again"))
+    }
 
-        for record in records {
-            // The dry run refuses a pack that also belongs to a video which the caller may not edit.
-            let name = record.id.to_string();
-            self.library.change(&call.repeatable(), &name, Change::Trash, true).await?;
-
-            let others =
-                record.kept_files().iter().filter(|file| !is_removed(file)).cloned().collect();
-            self.write_pack(
-                call,
-                &video,
-                &record,
-                record.pack().cloned().unwrap_or_default(),
-                others,
-            )
+    /// Replaces a pack by one without a file. `known` are the video's packs from before.
+    async fn repack_without(
+        &self,
+        call: &Call,
+        video: &VideoRecord,
+        record: &VideoRecord,
+        sha256: Hash,
+        known: &BTreeSet<VideoId>,
+    ) -> Result<(), Failure> {
+        // The dry run refuses a pack that also belongs to a video which the caller may not edit.
+        self.library
+            .change(&call.repeatable(), &record.id.to_string(), Change::Trash, true)
             .await?;
-            self.library.change(&call.repeatable(), &name, Change::Trash, false).await?;
+
+        let others = record.kept_files().iter().filter(|file| !has_hash(file, sha256));
+        let pack = record.pack().cloned().unwrap_or_default();
+        let written = self.write_pack(call, video, record, pack, others.cloned().collect()).await?;
+
+        // If another node has replaced the pack meanwhile, the new one here would bring back the file that it has removed.
+        let live = live_packs(&self.uploader.meta().read().await?.view(), video.id)?;
+        let is_of_other_node =
+            |pack: &VideoRecord| Some(pack.id) != written && !known.contains(&pack.id);
+        let outdated = if live.iter().any(|pack| pack.id == record.id) {
+            Some(record.id)
+        } else if live.iter().any(is_of_other_node) {
+            written
+        } else {
+            None
+        };
+
+        if let Some(pack) = outdated {
+            self.library
+                .change(&call.repeatable(), &pack.to_string(), Change::Trash, false)
+                .await?;
         }
         Ok(())
     }
 
-    /// Stores some `files` of the pack `source` as a new pack, with the same owner, folder and redundancy.
+    /// Stores some `files` of the pack `source` as a new pack, with the same owner, folder and redundancy. Returns its id.
     #[boxed]
     async fn write_pack(
         &self,
@@ -117,9 +150,9 @@ impl Clipper {
         source: &VideoRecord,
         mut pack: Pack,
         files: Vec<KeptFile>,
-    ) -> Result<(), Failure> {
+    ) -> Result<Option<VideoId>, Failure> {
         if files.is_empty() {
-            return Ok(());
+            return Ok(None);
         }
         let as_node = self.as_node(call);
         let found = self.library.local().find_holder(&as_node.caller, source.id)?;
@@ -164,48 +197,59 @@ impl Clipper {
         };
         self.upload(&as_node, request, stream::iter(parts).flatten().boxed(), Vec::new())
             .await
-            .map(drop)
+            .map(Some)
     }
+}
 
-    /// Returns a call for an upload that belongs to the owner of a video, whom an editor could not name.
-    pub(super) fn as_node(&self, call: &Call) -> Call {
-        let mut as_node = call.repeatable();
-        as_node.caller = Caller::Node(self.uploader.node());
-        as_node
-    }
+fn live_packs(view: &View<'_>, video: VideoId) -> Result<Vec<VideoRecord>, Failure> {
+    let mut packs = view.packs_of(video)?;
+    packs.retain(|record| record.trashed.is_none());
+    Ok(packs)
+}
+
+fn has_hash(file: &KeptFile, sha256: Hash) -> bool {
+    matches!(file.content, Content::Part(extent) if extent.sha256 == sha256)
 }
 
 /// Says which kept files a trim takes away, and which stay although they may show what it removes.
 pub(super) fn notices_of_trim(view: &View<'_>, video: VideoId) -> Result<Vec<String>, Failure> {
-    let mut packs = view.packs_of(video)?;
-    packs.retain(|record| record.trashed.is_none());
-    let names_of = |is_meant: fn(&Pack, &KeptFile) -> bool| {
-        let files = packs.iter().flat_map(|record| {
-            record
-                .kept_files()
-                .iter()
-                .filter(move |file| record.pack().is_some_and(|pack| is_meant(pack, file)))
-        });
-        let names = Vec::from_iter(files.map(|file| file.path.name()));
-        match names.split_at_checked(NAMES_MAX) {
-            Some((named, more @ [_, ..])) => {
-                Some(format!("{} and {} more", named.join(", "), more.len()))
-            }
-            _ => (!names.is_empty()).then(|| names.join(", ")),
-        }
-    };
+    let packs = live_packs(view, video)?;
 
-    let leaving = names_of(|_, file| is_subtitle_file(file))
-        .map(|names| format!("subtitle files go to the trash with the uncut video: {names}"));
-    let staying = names_of(|pack, file| {
-        !pack.has_previews && is_picture_or_audio(file.path.name().as_ref())
-    })
-    .map(|names| {
-        format!(
+    let mut leaving = Vec::new();
+    let mut staying = Vec::new();
+    for record in &packs {
+        let Some(pack) = record.pack() else { continue };
+        for file in record.kept_files() {
+            let name = file.path.name();
+            if is_subtitle_file(file) {
+                leaving.push(name);
+            }
+            if !pack.has_previews && is_picture_or_audio(name.as_ref()) {
+                staying.push(name);
+            }
+        }
+    }
+
+    let mut notices = Vec::new();
+    if !leaving.is_empty() {
+        let names = listed(&leaving);
+        notices.push(format!("subtitle files go to the trash with the uncut video: {names}"));
+    }
+    if !staying.is_empty() {
+        let names = listed(&staying);
+        notices.push(format!(
             "these files stay, and may show what is removed: {names}; the Edit page can remove each"
-        )
-    });
-    Ok(leaving.into_iter().chain(staying).collect())
+        ));
+    }
+    Ok(notices)
+}
+
+/// Joins the first [`NAMES_MAX`] names, and counts the others.
+fn listed(names: &[&str]) -> String {
+    match names.split_at_checked(NAMES_MAX) {
+        Some((named, more @ [_, ..])) => format!("{} and {} more", named.join(", "), more.len()),
+        _ => names.join(", "),
+    }
 }
 
 /// Returns the packs that a trimmed video would keep.

@@ -46,6 +46,13 @@ impl Clipper {
         Ok(video)
     }
 
+    /// Returns a call for an upload that belongs to the owner of a video, whom an editor could not name.
+    pub(super) fn as_node(&self, call: &Call) -> Call {
+        let mut as_node = call.repeatable();
+        as_node.caller = Caller::Node(self.uploader.node());
+        as_node
+    }
+
     /// Uploads a file that this node has made, and waits until it is stored.
     #[boxed]
     pub(super) async fn upload(
