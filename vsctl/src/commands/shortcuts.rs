@@ -61,6 +61,9 @@ pub(crate) enum Shortcut {
         ids: Vec<String>,
         #[command(flatten)]
         related: RelatedArgs,
+        /// Whether the ids were read from standard input.
+        #[arg(skip)]
+        are_ids_piped: bool,
     },
     #[command(
         after_help = "Examples:\n  vsctl restore 8f3\n  vsctl trash -q | xargs vsctl restore"
@@ -99,7 +102,9 @@ pub(crate) async fn run(shortcut: Shortcut, app: &App) -> anyhow::Result<Exit> {
                 verb => VideoCommand::Edit(Box::new(tag_edit(verb, id, changes)?)),
             }
         }
-        Shortcut::Trash { ids, related } => trash_command(ids, related, app).await?,
+        Shortcut::Trash { ids, related, are_ids_piped } => {
+            trash_command(ids, related, are_ids_piped, app).await?
+        }
         Shortcut::Restore(args) => VideoCommand::Restore(args),
         Shortcut::Purge(args) => VideoCommand::Purge(args),
     };
@@ -148,6 +153,7 @@ impl Verb {
 async fn trash_command(
     words: Vec<String>,
     related: RelatedArgs,
+    are_ids_piped: bool,
     app: &App,
 ) -> Result<VideoCommand, Failure> {
     let Some((first, rest)) = words.split_first() else {
@@ -156,7 +162,7 @@ async fn trash_command(
 
     let ids = rest.to_vec();
     match Verb::of(first, rest.first(), app).await? {
-        None => Ok(VideoCommand::Rm(RmArgs { ids: words, related, are_ids_piped: false })),
+        None => Ok(VideoCommand::Rm(RmArgs { ids: words, related, are_ids_piped })),
         Some(Verb::List) => Ok(VideoCommand::Ls(LsArgs::in_trash(ids))),
         Some(Verb::Remove) => {
             Err(Failure::new(ErrorCode::Invalid, format!("`trash {first}` is not supported"))
@@ -165,7 +171,7 @@ async fn trash_command(
         }
         Some(_) if ids.is_empty() => Err(Failure::new(ErrorCode::Invalid, "no video specified")
             .hint(format!("vsctl trash {first} ID…"))),
-        Some(Verb::Add) => Ok(VideoCommand::Rm(RmArgs { ids, related, are_ids_piped: false })),
+        Some(Verb::Add) => Ok(VideoCommand::Rm(RmArgs { ids, related, are_ids_piped })),
         Some(Verb::Restore) => Ok(VideoCommand::Restore(RestoreArgs { ids, related })),
     }
 }

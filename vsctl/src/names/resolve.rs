@@ -19,7 +19,13 @@ use vs_wire::v1::{self, VideoStatus};
 use vsctl_terminal::app::App;
 
 use super::arguments::{Effect, VideoArguments, video_arguments};
-use crate::{cli::Commands, commands::video::VideoCommand};
+use crate::{
+    cli::Commands,
+    commands::{
+        shortcuts::Shortcut,
+        video::{RmArgs, VideoCommand},
+    },
+};
 
 /// How many matches a question lists.
 const LISTED_MAX: usize = 15;
@@ -36,8 +42,11 @@ pub(crate) struct Resolved {
 
 /// Replaces `-` by the names on standard input, and in a terminal also words, patterns and folders by ids.
 pub(crate) async fn resolve(command: &mut Commands, app: &App) -> Result<Resolved, Failure> {
-    if let Commands::Rm(args) | Commands::Video(VideoCommand::Rm(args)) = command {
-        args.are_ids_piped = args.ids.iter().any(|name| name == STDIN_NAME);
+    if let Commands::Rm(RmArgs { ids, are_ids_piped, .. })
+    | Commands::Video(VideoCommand::Rm(RmArgs { ids, are_ids_piped, .. }))
+    | Commands::Short(Shortcut::Trash { ids, are_ids_piped, .. }) = command
+    {
+        *are_ids_piped = ids.iter().any(|name| name == STDIN_NAME);
     }
     let Some(arguments) = video_arguments(command) else {
         return Ok(Resolved::default());
