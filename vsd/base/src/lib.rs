@@ -15,6 +15,7 @@ pub mod poll;
 pub mod rpc;
 pub mod socket_owner;
 pub mod steps;
+pub mod supervisor;
 pub mod system;
 pub mod web_address;
 pub mod writer_stall;

@@ -11,6 +11,8 @@ use tokio::{
     time::{Instant, sleep},
 };
 
+use crate::supervisor::idle;
+
 /// The usual interval. Tasks wake together only if theirs is a multiple of it.
 pub const BEAT: Duration = Duration::from_millis(250);
 
@@ -40,7 +42,7 @@ impl Poller {
     /// Returns at once unless the node rests.
     pub async fn wait_while_resting(&self) {
         // This cannot fail, because `self` is a sender.
-        drop(self.is_resting.subscribe().wait_for(|is_resting| !is_resting).await);
+        drop(idle(self.is_resting.subscribe().wait_for(|is_resting| !is_resting)).await);
     }
 
     /// [`next_poll`], or longer while the node rests.
@@ -53,7 +55,7 @@ impl Poller {
     /// Sleeps for this long. While the node rests, a short wait lasts until the next common poll.
     pub async fn sleep(&self, wait: Duration) {
         if wait > REST_INTERVAL || wait.is_zero() || !self.rest().await {
-            sleep(wait).await;
+            idle(sleep(wait)).await;
         }
     }
 
