@@ -11,7 +11,7 @@
 #   make test ONLY=moves::      those of all tests that have these words in their names; also with ALL=1
 #   make check                  format, lints, and the tests that start no process of vsd
 #   make lint / make fix        style and lints; fix also writes generated files
-#   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab, 50 lives of a library, 200 seeds
+#   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab, 50 lives of a library, 200 seeds, 1,000 seeds of the real Raft
 #   make soak [MINUTES=60]      five nodes under load and kills: the share of requests that succeed, and whether anything keeps growing
 #   make browsers               Chromium, Firefox, WebKit, ffplay and mpv against the gateway: all real media, a 5 GB upload
 #   make deployment             the samples for nginx, Caddy and Prometheus with those servers, and traces with otel-tui; it installs them
@@ -186,7 +186,7 @@ long: test-build
 	  --skip live::encoders:: --skip library::import:: --skip apps::clients:: --skip operations::soak::
 	@PATH=$$(.dev/servers.sh install ffmpeg)/bin:$$PATH && export PATH && \
 	  $(CARGO) $(BLACK_BOX) --include-ignored tracks::checks:: tracks::captions::
-	@$(CARGO) test --workspace --exclude vs-sim --lib -- --ignored --nocapture --test-threads 1 frames::large::
+	@$(CARGO) test --workspace --exclude vs-sim --lib -- --ignored --nocapture --test-threads 1 frames::large:: faults::seeds::
 	@$(CARGO) sim
 
 soak: test-build

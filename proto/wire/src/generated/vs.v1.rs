@@ -2744,6 +2744,17 @@ pub struct NodeReport {
     /// Where its data is, so that a backup can tell if it would be lost with it. They have no `addresses`.
     #[prost(message, repeated, tag = "21")]
     pub sites: ::prost::alloc::vec::Vec<Site>,
+    /// The nodes that have left Raft because they have applied another history. The leader and those nodes report this.
+    #[prost(uint64, repeated, tag = "22")]
+    pub forked_nodes: ::prost::alloc::vec::Vec<u64>,
+    /// How often the node has found its metadata snapshot damaged since it started.
+    #[prost(uint64, tag = "23")]
+    pub damaged_snapshots: u64,
+    /// The names of its background tasks that keep failing, and of those that are stuck.
+    #[prost(string, repeated, tag = "24")]
+    pub failing_tasks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "25")]
+    pub stuck_tasks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Something that is wrong with one chunk directory.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -23617,6 +23628,16 @@ pub struct Kept {
     /// Append only: the leader has committed an entry in its term, so its commit index is up to date.
     #[prost(bool, tag = "3")]
     pub settled: bool,
+    /// Append only: the highest index that the follower has acknowledged to this leader.
+    #[prost(uint64, tag = "4")]
+    pub acknowledged: u64,
+    /// Some entries of each term of the leader's history, encoded like `kept`. They come with the last piece of a snapshot,
+    /// and with entries until the follower has acknowledged one.
+    #[prost(bytes = "vec", tag = "5")]
+    pub landmarks: ::prost::alloc::vec::Vec<u8>,
+    /// In a response: why the node has refused the message, if that is the reason.
+    #[prost(enumeration = "Standing", tag = "6")]
+    pub standing: i32,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PollRequest {
@@ -23649,6 +23670,11 @@ pub struct PollResponse {
     /// The address that the cluster has recorded for the asking node.
     #[prost(string, tag = "7")]
     pub caller_addr: ::prost::alloc::string::String,
+    /// The node has applied an entry that is missing from the candidate's log, so the candidate must not campaign.
+    #[prost(bool, tag = "8")]
+    pub vetoes: bool,
+    #[prost(enumeration = "Standing", tag = "9")]
+    pub standing: i32,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ElectRequest {}
@@ -23689,6 +23715,9 @@ pub struct ReadIndexRequest {
 pub struct ReadIndexResponse {
     #[prost(uint64, tag = "1")]
     pub index: u64,
+    /// The leader's term after a quorum has confirmed the index.
+    #[prost(uint64, tag = "2")]
+    pub term: u64,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct HeartbeatRequest {
@@ -23702,6 +23731,20 @@ pub struct HeartbeatRequest {
     /// The node's incidents, encoded like `kept`. Set only if the leader's last response missed some.
     #[prost(bytes = "vec", tag = "4")]
     pub incidents: ::prost::alloc::vec::Vec<u8>,
+    /// Absent during an upgrade, when the chains of two nodes may differ.
+    #[prost(message, optional, tag = "5")]
+    pub chain: ::core::option::Option<ChainHash>,
+}
+/// The hash chain over the changes of all entries up to an index.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChainHash {
+    #[prost(uint64, tag = "1")]
+    pub index: u64,
+    #[prost(bytes = "vec", tag = "2")]
+    pub hash: ::prost::alloc::vec::Vec<u8>,
+    /// Only the chains of builds with the same command version can be compared.
+    #[prost(uint32, tag = "3")]
+    pub command_version: u32,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct HeartbeatResponse {
@@ -23786,6 +23829,39 @@ pub struct JoinResponse {
     /// For a valid token: the text of the node's `tls.toml`.
     #[prost(string, tag = "5")]
     pub tls: ::prost::alloc::string::String,
+}
+/// Whether a node takes part in Raft.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum Standing {
+    /// It takes part.
+    Unspecified = 0,
+    /// It has lost entries that it had acknowledged, and does not vote until it has caught up.
+    Restored = 1,
+    /// It has applied entries that the cluster's history does not contain, and has left Raft.
+    Forked = 2,
+}
+impl Standing {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "STANDING_UNSPECIFIED",
+            Self::Restored => "STANDING_RESTORED",
+            Self::Forked => "STANDING_FORKED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "STANDING_UNSPECIFIED" => Some(Self::Unspecified),
+            "STANDING_RESTORED" => Some(Self::Restored),
+            "STANDING_FORKED" => Some(Self::Forked),
+            _ => None,
+        }
+    }
 }
 /// Generated client implementations.
 pub mod peer_client {

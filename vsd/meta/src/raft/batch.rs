@@ -16,6 +16,7 @@ use tokio::{
     time::timeout,
 };
 use vs_core::id::NodeId;
+use vsd_base::supervisor::{TaskEnd, idle};
 use vsd_base::system::wall_ms;
 use vsd_core_state::{
     meta::{Command, CommandEntry, table::Response},
@@ -79,9 +80,9 @@ pub(super) async fn write_batches(
     raft: Raft,
     clock: LeaderClock,
     mut queue: mpsc::UnboundedReceiver<Proposal>,
-) {
+) -> TaskEnd {
     let mut waiting = Vec::new();
-    while let callers @ 1.. = queue.recv_many(&mut waiting, usize::MAX).await {
+    while let callers @ 1.. = idle(queue.recv_many(&mut waiting, usize::MAX)).await {
         let is_all_upkeep = waiting.iter().all(|proposal| is_upkeep(&proposal.entry.command));
         let tick = if is_all_upkeep { None } else { idle_time_batch(&clock) };
         let batches = tick.into_iter().chain(into_batches(waiting.drain(..)));
@@ -100,6 +101,7 @@ pub(super) async fn write_batches(
         let _ = timeout(COMMIT_WAIT, commit).await;
         gather(callers, || queue.len()).await;
     }
+    TaskEnd::Finished
 }
 
 /// Returns the tick that has to precede a command. Nobody waits for its outcome.

@@ -9,7 +9,7 @@ use std::{
 
 use rocksdb::{
     BlockBasedOptions, BottommostLevelCompaction, Cache, CompactOptions, DB, DBCompressionType,
-    DBRecoveryMode, LogLevel, Options,
+    DBRecoveryMode, LogLevel, Options, ReadOptions,
 };
 use vs_core::error::{ErrorCode, Failure};
 use vsd_base::files::{NO_INODES, NO_INODES_HINT, is_out_of_inodes};
@@ -201,6 +201,18 @@ pub(crate) fn open_read_only(path: &Path, mut options: Options) -> Result<DB, Op
 
     options.create_if_missing(false);
     DB::open_for_read_only(&options, path, false).map_err(|error| not_opened(path, error))
+}
+
+/// Finds damage now. RocksDB verifies a block only when it is read.
+pub(crate) fn read_every_block(db: &DB) -> Result<(), rocksdb::Error> {
+    let mut options = ReadOptions::default();
+    options.fill_cache(false);
+    let mut rows = db.raw_iterator_opt(options);
+    rows.seek_to_first();
+    while rows.valid() {
+        rows.next();
+    }
+    rows.status()
 }
 
 fn not_opened(path: &Path, error: rocksdb::Error) -> OpenError {

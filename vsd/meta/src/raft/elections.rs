@@ -13,6 +13,7 @@ use openraft::{ServerState, raft::TransferLeaderRequest, rt::WatchReceiver};
 use tokio::sync::watch;
 use vs_core::id::NodeId;
 use vs_wire::v1;
+use vsd_base::supervisor::TaskEnd;
 use vsd_core_state::meta::table::LeaderTerm;
 
 use super::{
@@ -21,7 +22,7 @@ use super::{
     peers::Peers,
     propose::Proposals,
     state::Raft,
-    types::{MetaError, RaftId, leader_term},
+    types::{MetaError, RaftId, Standing, leader_term},
 };
 
 /// The interval of Raft heartbeats. It does not grow with `metadata.election_timeout`, since a
@@ -57,19 +58,17 @@ pub(crate) struct Elections {
 }
 
 impl Elections {
-    /// Sends heartbeats as the leader and starts elections otherwise, for ever.
-    pub(crate) async fn run(self) {
+    /// Sends heartbeats as the leader and starts elections otherwise, until Raft stops.
+    pub(crate) async fn run(self) -> TaskEnd {
         tokio::join!(self.send_heartbeats(), self.campaign_loop(), self.trace_leaders());
+        TaskEnd::Finished
     }
 
     async fn send_heartbeats(&self) {
         loop {
             self.leadership.refresh();
             let leads = self.leadership.metrics().state == ServerState::Leader;
-            if leads
-                && !self.leadership.is_resigning()
-                && self.raft.trigger().heartbeat().await.is_err()
-            {
+            if leads && self.may_lead() && self.raft.trigger().heartbeat().await.is_err() {
                 return;
             }
             self.leadership.poller().next_poll(self.heartbeat_interval).await;
@@ -86,7 +85,7 @@ impl Elections {
             } else {
                 tokio::select! {
                     () = self.leadership.wait_for_election_timeout() => {}
-                    () = self.wait_for_early_pre_vote() => has_won_pre_vote = true,
+                    () = self.wait_for_early_pre_vote(campaigned_term) => has_won_pre_vote = true,
                 }
             }
 
@@ -111,7 +110,10 @@ impl Elections {
 
     /// Returns once the leader's lease has ended, its port is closed, and a majority would vote for this node. A pre-vote
     /// that is lost here leaves the election timer as it is.
-    async fn wait_for_early_pre_vote(&self) {
+    ///
+    /// Raft's metrics name the old leader until this node's vote in `campaigned_term` is synced. Another election in that
+    /// time would only cancel the first.
+    async fn wait_for_early_pre_vote(&self, campaigned_term: Option<u64>) {
         loop {
             let lease = self.leader_lease + LEASE_MARGIN;
             self.leadership.wait_for_silence(lease).await;
@@ -121,6 +123,7 @@ impl Elections {
                 self.leadership.wait_for_silence(lease + turn).await;
 
                 if self.leadership.current_leader() == CurrentLeader::Other(leader)
+                    && campaigned_term <= Some(self.leadership.metrics().current_term)
                     && self.can_campaign()
                     && self.peers.refuses_connections(leader).await
                     && self.wins_pre_vote().await
@@ -181,10 +184,14 @@ impl Elections {
             .membership()
             .voter_ids()
             .any(|voter| voter == self.leadership.node().0);
-        votes && metrics.state != ServerState::Leader && !self.leadership.is_resigning()
+        votes && metrics.state != ServerState::Leader && self.may_lead()
     }
 
-    /// Whether a majority would vote for this node now.
+    fn may_lead(&self) -> bool {
+        !self.leadership.is_resigning() && self.leadership.standing() == Standing::Member
+    }
+
+    /// Whether a majority would vote for this node now, and no voter knows of a committed entry that this node lacks.
     async fn wins_pre_vote(&self) -> bool {
         let Ok((last, last_index)) = self.last() else { return false };
         let timeout = self.leadership.election_timeout() / 2;
@@ -199,10 +206,15 @@ impl Elections {
                 self.peers.call(NodeId(voter), timeout, poll, |mut to, request| async move {
                     to.poll(request).await
                 });
-            asked.await.is_ok_and(|answer| answer.granted).then_some(voter)
+            Some((voter, asked.await.ok()?))
         });
-        let mut granted: BTreeSet<_> = join_all(polls).await.into_iter().flatten().collect();
-        granted.insert(self.leadership.node().0);
+        let answers = Vec::from_iter(join_all(polls).await.into_iter().flatten());
+        if answers.iter().any(|(_, answer)| answer.vetoes) {
+            return false;
+        }
+
+        let granting = answers.iter().filter(|(_, answer)| answer.granted).map(|(voter, _)| *voter);
+        let granted = BTreeSet::from_iter(granting.chain([self.leadership.node().0]));
 
         configs.iter().all(|voters| voters.intersection(&granted).count() > voters.len() / 2)
     }
@@ -225,7 +237,7 @@ impl Elections {
     pub(crate) async fn campaign_now(&self) -> Result<bool, MetaError> {
         let before = self.leadership.metrics().current_leader;
         for attempt in 0..CAMPAIGN_ATTEMPTS {
-            if self.leadership.is_resigning() {
+            if !self.may_lead() {
                 return Ok(false);
             }
 

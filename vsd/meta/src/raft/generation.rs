@@ -14,9 +14,10 @@
 //! | `00 02` | last membership |
 //! | `00 03` | the chain: SHA-256 over the previous chain, an entry's index and what it changed |
 //! | `00 04` | wall time that the last entry names, u64 big-endian |
+//! | `00 05` | the [`landmarks`] of the last terms |
 
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::{BTreeMap, BTreeSet, VecDeque},
     fs::{self, File},
     io::{self, Write},
     path::{Path, PathBuf},
@@ -43,15 +44,18 @@ use vsd_core_state::meta::{
 
 use super::{
     database::{self, OpenError, sync_dir},
+    landmarks::{self, Landmark},
     read_cache::{LatestCache, ReadCache},
     snapshots::SnapshotError,
-    types::{LogEntry, LogId, Membership, SnapshotMeta},
+    types::{LogEntry, LogId, Membership, SnapshotMeta, wall_ms},
 };
 
 pub(super) const APPLIED: &[u8] = &[0x00, 0x01];
 pub(super) const MEMBERSHIP: &[u8] = &[0x00, 0x02];
 const CHAIN: &[u8] = &[0x00, 0x03];
 pub(super) const LAST_WALL_MS: &[u8] = &[0x00, 0x04];
+/// A node has only the landmarks since its upgrade, so replicas may differ in this key.
+pub(crate) const LANDMARKS: &[u8] = &[0x00, 0x05];
 const POINTER: &str = "CURRENT";
 /// Where the state is copied to before it is packed into a snapshot.
 pub(crate) const CHECKPOINT: &str = "checkpoint";
@@ -61,6 +65,9 @@ pub(crate) const BATCH_ENTRIES: usize = 256;
 
 /// After this many changed keys the catalog is built anew.
 const CHANGED_KEYS_MAX: usize = 200_000;
+
+/// The chain is remembered for this many entries, so that it can be compared with that of a node which lags.
+const RECENT_CHAINS_MAX: usize = 1_024;
 
 /// Names the current generation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -79,6 +86,10 @@ pub struct Generation {
     changed: RwLock<Option<BTreeSet<Vec<u8>>>>,
     asset_changes: Mutex<AssetChanges>,
     read_cache: Mutex<LatestCache>,
+    /// The value of [`LANDMARKS`].
+    landmarks: Mutex<Vec<Landmark>>,
+    /// The index of each of the last entries, and the chain after it.
+    recent_chains: Mutex<VecDeque<(u64, [u8; 32])>>,
 }
 
 opaque_debug!(Generation);
@@ -116,14 +127,6 @@ pub(crate) enum StateError {
     Open(String),
     #[error("the snapshot ends at {held:?}, expected {named:?}")]
     OtherSnapshot { held: Option<LogId>, named: Option<LogId> },
-}
-
-/// The proposer's clock.
-pub(crate) fn wall_ms(entry: &LogEntry) -> Option<u64> {
-    match &entry.payload {
-        EntryPayload::Normal(command) => Some(command.wall_ms),
-        EntryPayload::Membership(_) | EntryPayload::Blank => None,
-    }
 }
 
 /// The chain after an entry: equal on two replicas only if everything that any entry changed was
@@ -183,11 +186,14 @@ impl Generation {
         let db = database::open(&path, &database::state_options())?;
         // Damage to this key is found and reported when the state is checked against the log.
         let applied = read_key::<LogId>(&db, APPLIED).ok().flatten();
+        let landmarks = read_key(&db, LANDMARKS).map_err(|why| OpenError::damaged(&path, why))?;
         Ok(Self {
             db,
+            landmarks: Mutex::new(landmarks.unwrap_or_default()),
             folder: GenerationDir { path, retired: false.into() },
             changed: RwLock::default(),
             read_cache: Mutex::default(),
+            recent_chains: Mutex::default(),
             asset_changes: AssetChanges::new(applied.map_or(0, |id| id.index)).into(),
         })
     }
@@ -214,6 +220,7 @@ impl Generation {
         let mut answers = Vec::with_capacity(entries.len());
         let mut membership = None;
         let mut chain = self.chain()?;
+        let mut chains = Vec::with_capacity(entries.len());
 
         for entry in entries {
             answers.push(match &entry.payload {
@@ -238,6 +245,7 @@ impl Generation {
                 EntryPayload::Blank => Response::Done,
             });
             trace("apply", entry.log_id, &chain);
+            chains.push((entry.log_id.index, chain));
         }
 
         if let Some(last) = entries.last() {
@@ -245,9 +253,30 @@ impl Generation {
             if let Some(wall_ms) = entries.iter().rev().find_map(wall_ms) {
                 writes.insert(LAST_WALL_MS.to_vec(), Some(wall_ms.to_be_bytes().to_vec()));
             }
+            let mut landmarks = lock(&self.landmarks);
+            if landmarks::extend(&mut landmarks, self.applied()?, entries.iter().map(Into::into)) {
+                writes.insert(LANDMARKS.to_vec(), Some(codec::encode(&*landmarks)));
+            }
+            drop(landmarks);
+
             self.write(writes, membership.as_ref(), last.log_id, chain, durability)?;
         }
+
+        let mut recent = lock(&self.recent_chains);
+        recent.extend(chains);
+        let excess = recent.len().saturating_sub(RECENT_CHAINS_MAX);
+        recent.drain(..excess);
         Ok(answers)
+    }
+
+    pub(crate) fn landmarks(&self) -> Vec<Landmark> {
+        lock(&self.landmarks).clone()
+    }
+
+    /// The chain after the entry at this index, if that entry was applied lately.
+    pub(crate) fn chain_at(&self, index: u64) -> Option<[u8; 32]> {
+        let recent = lock(&self.recent_chains);
+        recent.iter().rev().find(|(at, _)| *at == index).map(|(_, chain)| *chain)
     }
 
     /// Makes a change outside the log durable. `change` names the entry id and the membership that
@@ -260,8 +289,12 @@ impl Generation {
         let mut txn = Txn::new(&tables);
         let (at, members, changed) = change(&mut txn)?;
 
-        let writes = txn.into_writes();
+        let mut writes = txn.into_writes();
         let chain = extend_chain(self.chain()?, at.index, &writes);
+
+        // The ids of the new history need not continue those of the old one.
+        writes.insert(LANDMARKS.to_vec(), None);
+        lock(&self.landmarks).clear();
 
         self.write(writes, Some(&members), at, chain, Durability::Replayed)?;
         self.flush()?;
@@ -364,6 +397,11 @@ impl Generation {
         Ok(bytes.and_then(|bytes| bytes.try_into().ok()).unwrap_or_default())
     }
 
+    #[cfg(test)]
+    pub(crate) fn spoil_chain(&self) {
+        self.db.put(CHAIN, [0xff; 32]).expect("the database is writable");
+    }
+
     pub(super) fn membership(&self) -> Result<Membership, StateError> {
         Ok(read_key(&self.db, MEMBERSHIP)?.unwrap_or_default())
     }
@@ -404,21 +442,10 @@ impl OfflineState {
         Ok(Some(Self { db, applied, members, installed: pointer.snapshot }))
     }
 
-    /// Opens the current generation, and reads every block of it. RocksDB verifies a block only
-    /// when it is read, so damage would otherwise stop the node at some later moment.
+    /// Opens the current generation, and reads every block of it. Damage would otherwise stop the node at some later moment.
     pub(crate) fn open_verified(root: &Path) -> Result<Option<Self>, OpenError> {
         let Some(state) = Self::open(root)? else { return Ok(None) };
-
-        let mut options = ReadOptions::default();
-        options.fill_cache(false);
-        let mut rows = state.db.raw_iterator_opt(options);
-        rows.seek_to_first();
-        while rows.valid() {
-            rows.next();
-        }
-        rows.status().map_err(|error| OpenError::damaged(root, error))?;
-
-        drop(rows);
+        database::read_every_block(&state.db).map_err(|error| OpenError::damaged(root, error))?;
         Ok(Some(state))
     }
 

@@ -10,9 +10,9 @@ use vsd_core_cluster::journal::{
 use vsd_core_state::meta::{KvStore, TableError, View};
 
 use super::{
-    generation::{APPLIED, LAST_WALL_MS, MEMBERSHIP, wall_ms},
+    generation::{APPLIED, LAST_WALL_MS, MEMBERSHIP},
     log::LogReader,
-    types::{LogId, Membership, RaftId},
+    types::{LogId, Membership, RaftId, wall_ms},
 };
 
 /// A state, and the log that continues it.

@@ -28,7 +28,8 @@ use vsd_core_state::{
 
 use super::{
     peers::Peers,
-    types::{LogId, TypeConfig},
+    standing::{OwnProgress, StandingGuard},
+    types::{LogId, Standing, TypeConfig},
 };
 
 /// For how much longer than the shortest election timeout a silent leader still counts: until the
@@ -67,6 +68,7 @@ pub(crate) struct Leadership(Arc<Inner>);
 struct Inner {
     node: NodeId,
     peers: Peers,
+    standing: StandingGuard,
     metrics: MetricsReceiver,
     began: Instant,
     heard: Mutex<LeaderContact>,
@@ -95,6 +97,7 @@ impl Leadership {
     pub(crate) fn new(
         node: NodeId,
         peers: Peers,
+        standing: StandingGuard,
         metrics: MetricsReceiver,
         election_timeout: Duration,
     ) -> Self {
@@ -112,6 +115,7 @@ impl Leadership {
         Self(Arc::new(Inner {
             node,
             peers,
+            standing,
             metrics,
             began: Instant::now(),
             heard,
@@ -128,6 +132,18 @@ impl Leadership {
 
     pub(crate) fn metrics(&self) -> Metrics {
         self.0.metrics.borrow_watched().clone()
+    }
+
+    pub(crate) fn standing(&self) -> Standing {
+        self.0.standing.standing()
+    }
+
+    pub(crate) fn own_progress(&self) -> OwnProgress {
+        let metrics = self.0.metrics.borrow_watched();
+        OwnProgress {
+            last_index: metrics.last_log_index.unwrap_or(0),
+            committed: metrics.local_committed,
+        }
     }
 
     pub(crate) fn poller(&self) -> &Poller {
@@ -192,6 +208,10 @@ impl Leadership {
 
     /// The leader, provided that it was confirmed within [`Self::contact_timeout`].
     pub(crate) fn current_leader(&self) -> CurrentLeader {
+        if self.standing() == Standing::Forked {
+            return CurrentLeader::Unknown;
+        }
+
         let metrics = self.0.metrics.borrow_watched();
         match metrics.current_leader.map(NodeId) {
             Some(leader) if leader == self.0.node && metrics.state == ServerState::Leader => {
@@ -358,7 +378,8 @@ impl Leadership {
             return false;
         }
 
-        self.current_leader() != CurrentLeader::ThisNode
+        self.standing() == Standing::Member
+            && self.current_leader() != CurrentLeader::ThisNode
             && self.heard().election.would_grant_vote(self.now_ms(), mine, theirs)
     }
 

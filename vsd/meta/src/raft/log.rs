@@ -3,7 +3,7 @@
 //! Invariants:
 //! - Votes and entries are written, and durable, in the order in which they came: there is one
 //!   write-ahead log, and nothing is reported before a sync that began after it was written.
-//! - All writes that wait when a sync begins share it. Syncs have a thread of their own.
+//! - An entry is durable here before the state applies it ([`super::unsynced`]).
 //! - A failed sync is not repeated: from then on this log takes no writes (DSK-1).
 //! - What is purged was applied, or replaced by a snapshot, and flushed in the state first.
 //!
@@ -13,6 +13,7 @@
 //! | `02` | id of the last entry purged |
 //! | `03` | id of the node whose log it is |
 //! | `04` | the peers that are not verified yet ([`super::rollback`]) |
+//! | `05` | an incarnation, and this node's standing in it ([`super::standing`]) |
 //! | `10`, index u64 big-endian | entry |
 
 use std::{
@@ -23,10 +24,8 @@ use std::{
     path::{Path, PathBuf},
     sync::{
         Arc,
-        atomic::{AtomicBool, AtomicU64, Ordering},
-        mpsc,
+        atomic::{AtomicU64, Ordering},
     },
-    thread::JoinHandle,
 };
 
 use openraft::{
@@ -43,13 +42,15 @@ use vsd_core_state::meta::Command;
 use super::{
     database::{self, OpenError},
     state::{NotInstalled, StateStore},
-    types::{LeaderId, LogEntry, LogId, TypeConfig, Vote},
+    syncer::{Syncer, Waiter},
+    types::{LeaderId, LogEntry, LogId, Standing, TypeConfig, Vote},
 };
 
 const VOTE: &[u8] = &[0x01];
 const PURGED: &[u8] = &[0x02];
 const OWNER: &[u8] = &[0x03];
 const UNVERIFIED_PEERS: &[u8] = &[0x04];
+const STANDING: &[u8] = &[0x05];
 const ENTRY: u8 = 0x10;
 const AFTER_ENTRIES: &[u8] = &[ENTRY + 1];
 
@@ -105,6 +106,11 @@ impl RaftLog {
         self.0.syncer.poison();
     }
 
+    #[cfg(test)]
+    pub(crate) fn set_sync_hook(&self, hook: super::syncer::SyncHook) {
+        self.0.syncer.set_hook(hook);
+    }
+
     /// Records whose log this is. Refuses the log of another node, because this node's votes are
     /// missing from it.
     pub(crate) fn claim(&self, node: NodeId) -> Result<(), OpenError> {
@@ -139,6 +145,30 @@ impl RaftLog {
         let mut batch = WriteBatch::default();
         batch.put(UNVERIFIED_PEERS, codec::encode(peers));
         self.write(batch)
+    }
+
+    /// Returns this node's standing. A recovery begins a new incarnation, in which an earlier standing does not count.
+    pub(crate) fn standing(&self, incarnation: u64) -> Result<Standing, LogError> {
+        match get::<(u64, Standing)>(&self.0.db, STANDING)? {
+            Some((stored_in, standing)) if stored_in == incarnation => Ok(standing),
+            _ => Ok(Standing::Member),
+        }
+    }
+
+    /// Stores this node's standing. It is durable with the next vote or entry.
+    pub(crate) fn set_standing(
+        &self,
+        incarnation: u64,
+        standing: Standing,
+    ) -> Result<(), LogError> {
+        let mut batch = WriteBatch::default();
+        batch.put(STANDING, codec::encode(&(incarnation, standing)));
+        self.write(batch)
+    }
+
+    /// The last vote that was written. Raft's metrics may still show an earlier one.
+    pub(crate) fn vote(&self) -> Result<Option<Vote>, LogError> {
+        get(&self.0.db, VOTE)
     }
 
     pub(crate) fn path(&self) -> &Path {
@@ -330,93 +360,6 @@ fn get<T: DeserializeOwned>(db: &DB, key: &[u8]) -> Result<Option<T>, LogError> 
     bytes.map(|bytes| codec::decode(&bytes)).transpose().map_err(LogError::Mark)
 }
 
-/// Syncs the log for all that wait.
-struct Syncer {
-    waiting: Option<mpsc::Sender<Waiter>>,
-    poisoned: Arc<AtomicBool>,
-    thread: Option<JoinHandle<()>>,
-}
-
-/// Waits until what was written before it is durable.
-enum Waiter {
-    Raft(IOFlushed<TypeConfig>),
-    Task(oneshot::Sender<io::Result<()>>),
-}
-
-impl Waiter {
-    fn complete(self, result: io::Result<()>) {
-        match self {
-            Self::Raft(callback) => callback.io_completed(result),
-            // a caller that has gone needs no response
-            Self::Task(done) => drop(done.send(result)),
-        }
-    }
-}
-
-impl Syncer {
-    fn start(db: Arc<DB>) -> io::Result<Self> {
-        let (waiting, waiters) = mpsc::channel();
-        let poisoned = Arc::new(AtomicBool::new(false));
-        let poison = poisoned.clone();
-        let thread = std::thread::Builder::new()
-            .name("raft-sync".to_owned())
-            .spawn(move || serve(&db, &waiters, &poison))?;
-        Ok(Self { waiting: Some(waiting), poisoned, thread: Some(thread) })
-    }
-
-    /// Completes `waiter` once everything written so far is durable.
-    fn enqueue(&self, waiter: Waiter) {
-        let unsent = match &self.waiting {
-            Some(waiting) => waiting.send(waiter).err().map(|mpsc::SendError(waiter)| waiter),
-            None => Some(waiter),
-        };
-        if let Some(waiter) = unsent {
-            waiter.complete(Err(io::Error::other("the log is closed")));
-        }
-    }
-
-    fn is_poisoned(&self) -> bool {
-        self.poisoned.load(Ordering::SeqCst)
-    }
-
-    fn poison(&self) {
-        self.poisoned.store(true, Ordering::SeqCst);
-    }
-}
-
-impl Drop for Syncer {
-    fn drop(&mut self) {
-        // Closing the channel ends the thread.
-        self.waiting.take();
-        if let Some(thread) = self.thread.take() {
-            // its panic, if any, was logged where it happened
-            let _ = thread.join();
-        }
-    }
-}
-
-/// The sync thread: syncs once for all waiters that have arrived, and then answers them.
-fn serve(db: &DB, waiters: &mpsc::Receiver<Waiter>, poisoned: &AtomicBool) {
-    while let Ok(first) = waiters.recv() {
-        let sharing: Vec<_> = std::iter::once(first).chain(waiters.try_iter()).collect();
-        let failure = if poisoned.load(Ordering::SeqCst) {
-            Some("an earlier sync failed".to_owned())
-        } else {
-            db.flush_wal(true).err().map(|error| error.to_string())
-        };
-        if let Some(why) = &failure {
-            poisoned.store(true, Ordering::SeqCst);
-            tracing::error!(%why, "cannot sync the metadata log: this node no longer accepts commands");
-        }
-
-        for waiter in sharing {
-            waiter.complete(
-                failure.as_ref().map_or(Ok(()), |why| Err(io::Error::other(why.clone()))),
-            );
-        }
-    }
-}
-
 fn key(index: u64) -> Vec<u8> {
     let mut key = vec![ENTRY];
     key.extend_from_slice(&index.to_be_bytes());
@@ -444,7 +387,7 @@ impl RaftLogReader<TypeConfig> for RaftLog {
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
-        get(&self.0.db, VOTE).map_err(io::Error::other)
+        self.vote().map_err(io::Error::other)
     }
 
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<LogEntry>> {
@@ -489,6 +432,7 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
         I::IntoIter: OptionalSend,
     {
         let mut batch = WriteBatch::default();
+        let mut first_index = u64::MAX;
         for entry in entries {
             let bytes = codec::encode(&entry);
             let LeaderId { term, node_id: leader } = entry.log_id.leader_id;
@@ -510,12 +454,17 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
                 EntryPayload::Blank => {}
             }
             batch.put(key(index), bytes);
+            first_index = first_index.min(index);
         }
 
         let batch_bytes = u64::try_from(batch.size_in_bytes()).unwrap_or(u64::MAX);
         self.0.written.fetch_add(batch_bytes, Ordering::Relaxed);
+
+        // openraft applies these entries only after this call has returned.
         self.write(batch).map_err(io::Error::other)?;
-        self.0.syncer.enqueue(Waiter::Raft(callback));
+        let unsynced = self.0.state.unsynced_appends().clone();
+        unsynced.begin(first_index);
+        self.0.syncer.enqueue(Waiter::Append(callback, unsynced));
         Ok(())
     }
 

@@ -18,7 +18,7 @@ use serde::{
     Deserialize, Serialize,
     de::{DeserializeOwned, IgnoredAny},
 };
-use vs_core::{codec, id::NodeId};
+use vs_core::{codec, error::ErrorCode, id::NodeId};
 use vs_wire::v1;
 use vsd_base::steps;
 
@@ -26,6 +26,7 @@ use super::{
     peers::{PeerError, Peers},
     rollback::RollbackGuard,
     snapshot_transfer::{OutgoingSnapshot, PieceReply, SnapshotPiece},
+    state::StateStore,
     types::{RaftId, Snapshot, TypeConfig, Vote},
 };
 
@@ -56,12 +57,14 @@ impl From<AppendResult<TypeConfig>> for AppendReply {
 pub(crate) struct NetworkFactory {
     pub(crate) peers: Peers,
     pub(crate) guard: RollbackGuard,
+    pub(crate) state: StateStore,
 }
 
 /// The connection to one other node.
 pub(crate) struct Network {
     peers: Peers,
     guard: RollbackGuard,
+    state: StateStore,
     target: NodeId,
 }
 
@@ -76,7 +79,12 @@ impl RaftNetworkFactory<TypeConfig> for NetworkFactory {
         if self.peers.addr(target).is_none() {
             self.peers.set_addr(target, &node.addr);
         }
-        Network { peers: self.peers.clone(), guard: self.guard.clone(), target }
+        Network {
+            peers: self.peers.clone(),
+            guard: self.guard.clone(),
+            state: self.state.clone(),
+            target,
+        }
     }
 }
 
@@ -94,9 +102,20 @@ impl Network {
     }
 
     /// Encodes a message together with the leader's status, which every follower needs.
-    fn leader_message(&self, message: &impl Serialize) -> v1::Kept {
+    fn leader_message(&self, vote: Vote, message: &impl Serialize) -> v1::Kept {
         let (quorum_ms, settled) = self.peers.leader_status();
-        v1::Kept { quorum_ms, settled, ..encode_message(message) }
+        let acknowledged = self.peers.acknowledged(self.target, vote.leader_id.term);
+        v1::Kept { quorum_ms, settled, acknowledged, ..encode_message(message) }
+    }
+
+    fn landmarks(&self) -> Vec<u8> {
+        codec::encode(&self.state.generation().landmarks())
+    }
+
+    /// Decodes a follower's response to its leader.
+    fn follower_reply<T: DeserializeOwned>(&self, answer: &v1::Kept) -> Result<T, RpcFailure> {
+        self.peers.set_forked(self.target, answer.standing() == v1::Standing::Forked);
+        decode_reply(answer)
     }
 
     /// Sends a snapshot piece by piece. After a failure, openraft begins again with the newest one.
@@ -106,20 +125,40 @@ impl Network {
         snapshot: Snapshot,
         option: &RPCOption,
     ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
-        let unreadable = |error| StorageError::read_snapshot(None, ErrorSource::from_error(&error));
-        let mut outgoing = OutgoingSnapshot::open(vote, snapshot).await.map_err(unreadable)?;
+        let mut outgoing = OutgoingSnapshot::new(vote, snapshot);
         let mut offset = 0;
         loop {
-            let piece = outgoing.piece_at(offset).await.map_err(unreadable)?;
-            let answer = self.send_piece_with_retries(&piece, option).await;
-            let answer = answer.map_err(|error| Unreachable::new(&error))?;
-            self.peers.record_answer(self.target);
+            let piece = match outgoing.piece_at(offset).await {
+                Ok(piece) => piece,
+                Err(error) => return Err(self.check_own_snapshot(&error).await),
+            };
+            let answer = match self.send_piece_with_retries(&piece, option).await {
+                Ok(answer) => answer,
+                Err(error) if is_damaged_snapshot(&error) => {
+                    return Err(self.check_own_snapshot(&error).await);
+                }
+                Err(error) => return Err(Unreachable::new(&error).into()),
+            };
 
-            let reply: PieceReply = decode_reply(&answer)?;
+            let reply: PieceReply = self.follower_reply(&answer)?;
+            self.peers.record_answer(self.target);
             if piece.done || reply.vote > vote {
                 return Ok(SnapshotResponse::new(reply.vote));
             }
             offset += piece.data.len() as u64;
+        }
+    }
+
+    /// Replaces this node's snapshot if its damage is the cause of a failed transfer. Returns the transfer's error.
+    async fn check_own_snapshot(
+        &self,
+        cause: &(impl std::error::Error + Sync + 'static),
+    ) -> StreamingError<TypeConfig> {
+        tracing::warn!(node = %self.target, %cause, "a snapshot did not arrive intact; checking it here");
+        match self.state.replace_damaged_snapshot().await {
+            Ok(()) => Unreachable::new(cause).into(),
+            // This stops Raft, so that a node with an intact state takes over.
+            Err(error) => StorageError::read_snapshot(None, ErrorSource::from_error(&error)).into(),
         }
     }
 
@@ -130,8 +169,8 @@ impl Network {
     ) -> Result<v1::Kept, PeerError> {
         for _ in 1..PIECE_ATTEMPTS {
             match self.send_piece(piece, option).await {
-                Ok(answer) => return Ok(answer),
-                Err(_) => tokio::time::sleep(BACKOFF).await,
+                Err(error) if !is_damaged_snapshot(&error) => tokio::time::sleep(BACKOFF).await,
+                answer => return answer,
             }
         }
         self.send_piece(piece, option).await
@@ -144,7 +183,10 @@ impl Network {
     ) -> Result<v1::Kept, PeerError> {
         self.guard.verify_peer(self.target).await?;
 
-        let message = self.leader_message(piece);
+        let mut message = self.leader_message(piece.vote, piece);
+        if piece.done {
+            message.landmarks = self.landmarks();
+        }
         let asked = self.peers.call_bulk(
             self.target,
             option.hard_ttl(),
@@ -153,6 +195,10 @@ impl Network {
         );
         asked.await
     }
+}
+
+fn is_damaged_snapshot(error: &PeerError) -> bool {
+    matches!(error, PeerError::Refused(failure) if failure.code == ErrorCode::Integrity)
 }
 
 fn decode_reply<T: DeserializeOwned>(kept: &v1::Kept) -> Result<T, RpcFailure> {
@@ -185,7 +231,10 @@ impl RaftNetworkV2<TypeConfig> for Network {
         };
         steps::record("send", step);
 
-        let message = self.leader_message(&request);
+        let mut message = self.leader_message(request.vote, &request);
+        if message.acknowledged == 0 {
+            message.landmarks = self.landmarks();
+        }
         let asked = self.peers.call(
             self.target,
             option.hard_ttl(),
@@ -193,9 +242,11 @@ impl RaftNetworkV2<TypeConfig> for Network {
             |mut to, request| async move { to.append(request).await },
         );
         let answer = asked.await.map_err(|error| self.failed(error, &option))?;
-        let answer = decode_reply(&answer)?;
+        let answer = self.follower_reply(&answer)?;
 
         if matches!(answer, AppendReply::Success) {
+            let index = request.last_log_id().map_or(0, |id| id.index);
+            self.peers.record_acknowledged(self.target, request.vote.leader_id.term, index);
             steps::record("ack", step);
         }
         if !matches!(answer, AppendReply::HigherVote(_)) {

@@ -120,6 +120,10 @@ struct Inner {
     links: Mutex<HashMap<NodeId, Link>>,
     /// When each node last answered the leader's entries or heartbeats.
     last_answers: Mutex<HashMap<NodeId, Instant>>,
+    /// The highest index that each node has acknowledged to this one as its leader, and in which term.
+    acknowledged: Mutex<HashMap<NodeId, (u64, u64)>>,
+    /// The nodes whose last response to this leader said that they have another history.
+    forked: Mutex<BTreeSet<NodeId>>,
     /// This node's data directory, for the command in a log line.
     data_dir: PathBuf,
     newer: Mutex<Option<NewerIncarnation>>,
@@ -163,6 +167,8 @@ impl Peers {
             leading: Mutex::default(),
             links: Mutex::default(),
             last_answers: Mutex::default(),
+            acknowledged: Mutex::default(),
+            forked: Mutex::default(),
             data_dir,
             newer: Mutex::default(),
         }))
@@ -240,6 +246,35 @@ impl Peers {
     /// Records that a node has just answered this one as its follower.
     pub(crate) fn record_answer(&self, node: NodeId) {
         lock(&self.0.last_answers).insert(node, Instant::now());
+    }
+
+    /// Records that a follower has synced this node's log up to an index.
+    pub(crate) fn record_acknowledged(&self, node: NodeId, term: u64, index: u64) {
+        let mut acknowledged = lock(&self.0.acknowledged);
+        let highest = acknowledged.entry(node).or_default();
+        *highest = (term, index).max(*highest);
+    }
+
+    /// The highest index that a follower has acknowledged in this term. Another leader may have truncated earlier ones.
+    pub(crate) fn acknowledged(&self, node: NodeId, term: u64) -> u64 {
+        match lock(&self.0.acknowledged).get(&node) {
+            Some(&(of_term, index)) if of_term == term => index,
+            _ => 0,
+        }
+    }
+
+    pub(crate) fn set_forked(&self, node: NodeId, has_forked: bool) {
+        let mut forked = lock(&self.0.forked);
+        if !has_forked {
+            forked.remove(&node);
+        } else if forked.insert(node) {
+            tracing::error!(%node, "two histories: that node has changes that this leader does not have");
+        }
+    }
+
+    /// The followers that have told this node, as their leader, that they have another history.
+    pub(crate) fn forked(&self) -> BTreeSet<NodeId> {
+        lock(&self.0.forked).clone()
     }
 
     /// The later incarnation of the cluster that refused this node, if one did.

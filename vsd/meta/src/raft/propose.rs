@@ -9,14 +9,13 @@ use std::{sync::Arc, time::Duration};
 
 use serde::{Deserialize, Serialize};
 use tokio::{
-    runtime::Handle,
     sync::{Semaphore, mpsc, oneshot},
     time::Instant,
 };
 use vs_client::span::Span;
 use vs_core::{codec, id::NodeId};
 use vs_wire::v1;
-use vsd_base::{call::CommandOrigin, system::wall_ms};
+use vsd_base::{call::CommandOrigin, supervisor::Supervisor, system::wall_ms};
 use vsd_core_state::meta::{
     Command, CommandEntry,
     table::{ClientId, Response},
@@ -120,10 +119,10 @@ impl Proposals {
         peers: Peers,
         state: StateStore,
         clock: LeaderClock,
-        threads: Handle,
+        supervisor: &Supervisor,
     ) -> Self {
         let (queue, queued) = mpsc::unbounded_channel();
-        threads.spawn(write_batches(raft, clock, queued));
+        tokio::spawn(supervisor.vital("raft-proposals", write_batches(raft, clock, queued)));
         Self {
             queue,
             leadership,

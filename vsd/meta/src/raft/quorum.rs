@@ -14,7 +14,7 @@ use super::{
     history::position_from_wire,
     leadership::Leadership,
     peers::{NewerIncarnation, PeerIdentity, Peers},
-    types::{MetaError, QuorumReport},
+    types::{MetaError, QuorumReport, Standing},
 };
 
 /// How long a voter may take to answer.
@@ -43,6 +43,7 @@ pub(crate) async fn no_quorum_error(leadership: &Leadership, peers: &Peers) -> M
         voters: probes.len(),
         lines: probes.into_iter().map(|probe| probe.line).collect(),
         is_outcome_unknown: false,
+        has_forked: leadership.standing() == Standing::Forked,
     })
 }
 
@@ -56,7 +57,9 @@ pub(crate) async fn probe_voters(
     let voters: Vec<_> = metrics.membership_config.membership().voter_ids().map(NodeId).collect();
     let call = |voter: NodeId| async move {
         if voter == leadership.node() {
-            let line = format!("{voter} {}  ok (this node)", peers.addr(voter).unwrap_or_default());
+            let addr = peers.addr(voter).unwrap_or_default();
+            let line =
+                format!("{voter} {addr}  {} (this node)", condition(leadership.standing().into()));
             return NodeProbe {
                 node: voter,
                 answered: true,
@@ -115,7 +118,9 @@ pub async fn probe_node(peers: &Peers, node: NodeId, within: Duration) -> NodePr
         peers.call(node, within, poll, |mut to, request| async move { to.poll(request).await });
     match asked.await {
         Ok(answer) => {
-            let line = format!("{node} {addr}  ok ({}, term {})", answer.state, answer.term);
+            let condition = condition(answer.standing());
+            let line =
+                format!("{node} {addr}  {condition} ({}, term {})", answer.state, answer.term);
             let is_leader = answer.state == raft_state_name(ServerState::Leader);
             NodeProbe {
                 node,
@@ -134,6 +139,15 @@ pub async fn probe_node(peers: &Peers, node: NodeId, within: Duration) -> NodePr
             says_removed: false,
             line: format!("{node} {addr}  {why}"),
         },
+    }
+}
+
+/// Describes a voter that answers.
+fn condition(standing: v1::Standing) -> &'static str {
+    match standing {
+        v1::Standing::Unspecified => "ok",
+        v1::Standing::Restored => "was rolled back, and does not vote until it has caught up",
+        v1::Standing::Forked => "has another history, and does not vote",
     }
 }
 

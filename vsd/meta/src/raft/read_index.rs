@@ -19,6 +19,7 @@ use tokio_util::sync::CancellationToken;
 use vs_client::span::Span;
 use vs_core::id::NodeId;
 use vs_wire::v1;
+use vsd_base::supervisor::{Supervisor, TaskEnd, idle};
 
 use super::{
     gather::gather,
@@ -44,9 +45,15 @@ pub(crate) struct ReadBarrier(mpsc::Sender<ReadWaiter>);
 
 impl ReadBarrier {
     /// Starts serving readers.
-    pub(crate) fn start(reader: ReadIndexWorker, stop: CancellationToken) -> Self {
+    pub(crate) fn start(
+        reader: ReadIndexWorker,
+        supervisor: &Supervisor,
+        stop: CancellationToken,
+    ) -> Self {
         let (readers, asked) = mpsc::channel(READERS_MAX);
-        tokio::spawn(stop.run_until_cancelled_owned(reader.serve(asked)));
+        tokio::spawn(
+            stop.run_until_cancelled_owned(supervisor.vital("raft-reads", reader.serve(asked))),
+        );
         Self(readers)
     }
 
@@ -72,9 +79,9 @@ pub(crate) struct ReadIndexWorker {
 }
 
 impl ReadIndexWorker {
-    async fn serve(mut self, mut asked: mpsc::Receiver<ReadWaiter>) {
+    async fn serve(mut self, mut asked: mpsc::Receiver<ReadWaiter>) -> TaskEnd {
         let mut readers = Vec::new();
-        while let callers @ 1.. = asked.recv_many(&mut readers, READERS_MAX).await {
+        while let callers @ 1.. = idle(asked.recv_many(&mut readers, READERS_MAX)).await {
             let result = self.confirm_read_index().await;
             for reader in readers.drain(..) {
                 // a reader that has gone needs no response
@@ -82,6 +89,7 @@ impl ReadIndexWorker {
             }
             gather(callers, || asked.len()).await;
         }
+        TaskEnd::Finished
     }
 
     async fn confirm_read_index(&mut self) -> Result<u64, MetaError> {

@@ -1,6 +1,6 @@
 //! Notices that the metadata of a sole voter has gone back in time (JRN-3).
 //!
-//! Raft protects a cluster against one voter with an old log, but nobody outvotes a sole voter. It
+//! One of several voters can catch up with the others ([`super::standing`]), but a sole voter cannot. It
 //! would hand out asset ids again, and garbage collection would delete the newer videos. So the node
 //! compares its log with *witnesses*: its chunk directories, its peers, its tiers and its backups.
 //!
@@ -70,6 +70,18 @@ pub struct DiskEvidence {
     pub positions: Vec<(PathBuf, LogPosition)>,
     /// Whether the directories hold a journal that the node was still writing as the only voter.
     pub was_sole_voter: bool,
+}
+
+impl DiskEvidence {
+    /// Returns the first directory that remembers an entry which this history does not contain.
+    pub(crate) fn divergence_from(
+        &self,
+        history: &History<'_>,
+    ) -> Option<(&Path, LogPosition, Divergence)> {
+        let mut positions = self.positions.iter();
+        positions
+            .find_map(|(path, seen)| Some((path.as_path(), *seen, history.divergence_of(*seen)?)))
+    }
 }
 
 /// The proof that a node's metadata was rolled back.
@@ -222,13 +234,8 @@ impl RollbackGuard {
             return Ok(());
         }
 
-        for (path, seen) in &disks.positions {
-            if let Some(divergence) = history.divergence_of(*seen) {
-                let witness = Witness::Disk { path: path.clone() };
-                return Err(self.describe(witness, Some(*seen), divergence).into());
-            }
-        }
-        Ok(())
+        let Some((path, seen, divergence)) = disks.divergence_from(history) else { return Ok(()) };
+        Err(self.describe(Witness::Disk { path: path.to_owned() }, Some(seen), divergence).into())
     }
 
     /// Returns once entries may be sent to this peer.

@@ -3,6 +3,7 @@
 //! Invariants:
 //! - A file holds the pieces of one transfer, since two snapshots of one state can differ in bytes.
 //! - No piece is written while a snapshot is being installed from that file.
+//! - Raft gets only a snapshot that was checked, because it stops when an install fails.
 //! - The messages have the names and shapes that openraft 0.9 gave them, for rolling upgrades.
 
 use std::{io::SeekFrom, sync::Arc};
@@ -14,6 +15,7 @@ use tokio::{
     io::{self, AsyncReadExt, AsyncSeekExt, AsyncWriteExt},
     sync::Mutex,
 };
+use vs_core::error::{ErrorCode, Failure};
 
 use super::{
     state::{Raft, StateStore},
@@ -32,6 +34,13 @@ pub(crate) struct SnapshotPiece {
     #[serde(with = "serde_bytes")]
     pub(crate) data: Vec<u8>,
     pub(crate) done: bool,
+}
+
+impl SnapshotPiece {
+    /// The last entry of the snapshot.
+    pub(crate) fn last_log_id(&self) -> Option<LogId> {
+        self.meta.last_log_id
+    }
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -73,16 +82,14 @@ pub(crate) struct OutgoingSnapshot {
     vote: Vote,
     meta: TransferMeta,
     file: File,
-    file_bytes: u64,
 }
 
 impl OutgoingSnapshot {
-    pub(crate) async fn open(vote: Vote, snapshot: Snapshot) -> io::Result<Self> {
-        let file_bytes = snapshot.snapshot.metadata().await?.len();
+    pub(crate) fn new(vote: Vote, snapshot: Snapshot) -> Self {
         let SnapshotMeta { last_log_id, last_membership } = snapshot.meta;
         let transfer_id = format!("{:016x}", rand::random::<u64>());
         let meta = TransferMeta { last_log_id, last_membership, transfer_id };
-        Ok(Self { vote, meta, file: snapshot.snapshot, file_bytes })
+        Self { vote, meta, file: snapshot.snapshot }
     }
 
     pub(crate) async fn piece_at(&mut self, offset: u64) -> io::Result<SnapshotPiece> {
@@ -90,7 +97,7 @@ impl OutgoingSnapshot {
         self.file.seek(SeekFrom::Start(offset)).await?;
         (&mut self.file).take(PIECE_BYTES).read_to_end(&mut data).await?;
 
-        let done = offset + data.len() as u64 >= self.file_bytes;
+        let done = offset + data.len() as u64 >= self.file.metadata().await?.len();
         Ok(SnapshotPiece { vote: self.vote, meta: self.meta.clone(), offset, data, done })
     }
 }
@@ -117,7 +124,7 @@ impl SnapshotReceiver {
     pub(crate) async fn receive(
         &self,
         piece: SnapshotPiece,
-    ) -> Result<Result<PieceReply, PieceRefusal>, MetaError> {
+    ) -> Result<Result<PieceReply, PieceRefusal>, Failure> {
         // A task of its own holds the lock until an install ends, even if the leader stops waiting.
         let received = tokio::spawn(self.clone().receive_locked(piece));
         received.await.map_err(MetaError::stopped)?
@@ -126,7 +133,7 @@ impl SnapshotReceiver {
     async fn receive_locked(
         self,
         piece: SnapshotPiece,
-    ) -> Result<Result<PieceReply, PieceRefusal>, MetaError> {
+    ) -> Result<Result<PieceReply, PieceRefusal>, Failure> {
         let SnapshotPiece { vote, meta, offset, data, done } = piece;
         let TransferMeta { last_log_id, last_membership, transfer_id } = meta;
         let mut incoming = self.incoming.lock().await;
@@ -153,11 +160,20 @@ impl SnapshotReceiver {
         let Some(complete) = complete else { return Ok(Ok(PieceReply { vote: own_vote })) };
 
         let meta = SnapshotMeta { last_log_id, last_membership };
-        let snapshot = Snapshot { meta, snapshot: complete.file };
+        let checked = self.state.check_received(complete.file, &meta).await;
+        let snapshot = Snapshot { meta, snapshot: checked.map_err(refusal_of_snapshot)? };
         let installed = self.raft.install_full_snapshot(vote, snapshot).await;
         let response = installed.map_err(MetaError::stopped)?;
         Ok(Ok(PieceReply { vote: response.vote }))
     }
+}
+
+/// The code `Integrity` makes the leader check its own file.
+fn refusal_of_snapshot(error: io::Error) -> Failure {
+    tracing::warn!(%error, "refusing the leader's snapshot; the leader will send another");
+    let is_full = error.kind() == io::ErrorKind::StorageFull;
+    let code = if is_full { ErrorCode::NoSpace } else { ErrorCode::Integrity };
+    Failure::new(code, "the snapshot was refused").because(error)
 }
 
 impl PieceRefusal {

@@ -39,7 +39,6 @@ pub(crate) struct SnapshotStore {
     current: Mutex<Option<Current>>,
 }
 
-#[derive(Clone)]
 struct Current {
     meta: SnapshotMeta,
     path: PathBuf,
@@ -98,10 +97,10 @@ impl SnapshotStore {
 
     /// The current snapshot.
     pub(crate) fn current(&self) -> Result<Option<(SnapshotMeta, File)>, SnapshotError> {
-        let current = lock(&self.current).clone();
-        current
-            .map(|Current { meta, path }| Ok((meta, File::open(&path).map_err(at(&path))?)))
-            .transpose()
+        // The lock keeps a newer snapshot from removing the file before it is open.
+        let current = lock(&self.current);
+        let Some(Current { meta, path }) = &*current else { return Ok(None) };
+        Ok(Some((meta.clone(), File::open(path).map_err(at(path))?)))
     }
 
     /// Packs a checkpoint and makes it the current snapshot.

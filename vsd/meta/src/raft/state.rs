@@ -31,7 +31,7 @@ use openraft::{
     EntryPayload, OptionalSend, RaftSnapshotBuilder,
     storage::{EntryResponder, RaftStateMachine},
 };
-use tokio::sync::watch;
+use tokio::{sync::watch, task::spawn_blocking};
 use vs_core::{
     backoff::Backoff,
     id::NodeId,
@@ -50,8 +50,10 @@ use super::{
         StateError, StateRead, generation_folder, open_generation, read_pointer,
         read_snapshot_meta, remove_dir_if_exists, remove_others, trace, write_pointer,
     },
+    snapshot_check,
     snapshots::{SnapshotError, SnapshotStore},
     types::{LogEntry, LogId, Membership, Snapshot, SnapshotMeta, TypeConfig},
+    unsynced::UnsyncedAppends,
 };
 
 /// How many states right after a marked entry are kept.
@@ -72,6 +74,11 @@ struct Shared {
     current: RwLock<Arc<Generation>>,
     pointer: Mutex<Pointer>,
     snapshots: SnapshotStore,
+    /// Held while the folder [`CHECKPOINT`] is in use.
+    checkpoint: Mutex<()>,
+    /// How often the current snapshot was found damaged.
+    damaged_snapshots: AtomicU64,
+    unsynced_appends: UnsyncedAppends,
     applied: watch::Sender<u64>,
     /// A snapshot is arriving, or not installed yet.
     is_receiving: AtomicBool,
@@ -118,6 +125,9 @@ impl StateStore {
             current: RwLock::new(Arc::new(generation)),
             pointer: Mutex::new(pointer),
             snapshots,
+            checkpoint: Mutex::default(),
+            damaged_snapshots: AtomicU64::new(0),
+            unsynced_appends: UnsyncedAppends::default(),
             applied: watch::Sender::new(applied.map_or(0, |id| id.index)),
             is_receiving: AtomicBool::new(false),
             flushed: AtomicU64::new(0),
@@ -171,6 +181,58 @@ impl StateStore {
     pub(crate) fn begin_receiving_snapshot(&self) -> Result<tokio::fs::File, SnapshotError> {
         self.0.is_receiving.store(true, Ordering::SeqCst);
         self.0.snapshots.create_incoming().map(tokio::fs::File::from_std)
+    }
+
+    /// Returns the file of a leader's snapshot if it is intact.
+    pub(crate) async fn check_received(
+        &self,
+        file: tokio::fs::File,
+        meta: &SnapshotMeta,
+    ) -> io::Result<tokio::fs::File> {
+        let file = file.into_std().await;
+        let store = self.clone();
+        let meta = meta.clone();
+        let checked = spawn_blocking(move || store.check_snapshot(&file, &meta).map(|()| file));
+        Ok(checked.await??.into())
+    }
+
+    /// Checks the current snapshot, and makes a new one if it is damaged. Fails if the state itself is damaged.
+    pub(crate) async fn replace_damaged_snapshot(&self) -> Result<(), StateError> {
+        blocking(self, |store| {
+            let Some(damage) = store.snapshot_damage() else { return Ok(()) };
+            tracing::error!(%damage, "this node's metadata snapshot is damaged; making a new one");
+
+            if let Err(error) = store.build() {
+                tracing::warn!(%error, "cannot write a snapshot of the metadata; will retry");
+                return Ok(());
+            }
+            store.0.damaged_snapshots.fetch_add(1, Ordering::Relaxed);
+            store.snapshot_damage().map_or(Ok(()), |damage| Err(damage.into()))
+        })
+        .await
+    }
+
+    /// How often a damaged snapshot was replaced since the node started.
+    pub(crate) fn damaged_snapshots(&self) -> u64 {
+        self.0.damaged_snapshots.load(Ordering::Relaxed)
+    }
+
+    fn snapshot_damage(&self) -> Option<io::Error> {
+        let checked = match self.0.snapshots.current() {
+            Ok(Some((meta, file))) => self.check_snapshot(&file, &meta),
+            Ok(None) => Ok(()),
+            Err(error) => Err(io::Error::other(error)),
+        };
+        checked.err().filter(|error| error.kind() != io::ErrorKind::StorageFull)
+    }
+
+    fn check_snapshot(&self, file: &File, meta: &SnapshotMeta) -> io::Result<()> {
+        let _checkpoint = lock(&self.0.checkpoint);
+        snapshot_check::check(file, meta, &self.0.root.join(CHECKPOINT))
+    }
+
+    pub(super) fn unsynced_appends(&self) -> &UnsyncedAppends {
+        &self.0.unsynced_appends
     }
 
     /// A receiver of the index of the last entry applied.
@@ -341,6 +403,7 @@ impl StateStore {
 
     /// Takes a snapshot of the current generation, and makes it the current snapshot.
     fn build(&self) -> Result<Snapshot, StateError> {
+        let _checkpoint = lock(&self.0.checkpoint);
         let checkpoint = self.0.root.join(CHECKPOINT);
         let generation = self.generation();
         // checked first: after a failed flush RocksDB takes no more writes
@@ -378,7 +441,7 @@ async fn blocking<T: Send + 'static>(
     work: impl FnOnce(&StateStore) -> Result<T, StateError> + Send + 'static,
 ) -> Result<T, StateError> {
     let store = store.clone();
-    let done = tokio::task::spawn_blocking(move || work(&store)).await;
+    let done = spawn_blocking(move || work(&store)).await;
     done.unwrap_or_else(|error| Err(StateError::Io(io::Error::other(error))))
 }
 
@@ -408,9 +471,8 @@ impl RaftStateMachine<TypeConfig> for StateStore {
                 responders.push(responder);
             }
 
-            if batch.is_empty() {
-                return Ok(());
-            }
+            let Some(last) = batch.last() else { return Ok(()) };
+            self.0.unsynced_appends.wait_until_synced(last.log_id.index).await?;
 
             // A sync must not hold up the tasks that send heartbeats.
             let is_synced = lock(&self.0.sole_voter).is_none();
@@ -456,6 +518,9 @@ impl RaftStateMachine<TypeConfig> for StateStore {
     }
 
     async fn get_current_snapshot(&mut self) -> io::Result<Option<Snapshot>> {
+        if self.open_snapshot().is_err() {
+            self.replace_damaged_snapshot().await.map_err(io::Error::other)?;
+        }
         self.open_snapshot().map_err(io::Error::other)
     }
 }

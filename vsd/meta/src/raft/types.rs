@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
-use openraft::{BasicNode, type_config::alias};
+use openraft::{BasicNode, EntryPayload, type_config::alias};
+use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
 };
+use vs_wire::v1;
 use vsd_core_state::meta::{
     CommandEntry, TableError,
     table::{LeaderTerm, Response},
@@ -36,6 +38,39 @@ pub(crate) type Vote = alias::VoteOf<TypeConfig>;
 pub(crate) fn leader_term(id: &LogId) -> LeaderTerm {
     LeaderTerm::new(id.leader_id.term, NodeId(id.leader_id.node_id))
 }
+
+/// The proposer's clock.
+pub(crate) fn wall_ms(entry: &LogEntry) -> Option<u64> {
+    match &entry.payload {
+        EntryPayload::Normal(command) => Some(command.wall_ms),
+        EntryPayload::Membership(_) | EntryPayload::Blank => None,
+    }
+}
+
+/// Whether a node takes part in Raft. [`super::standing`] has the rules.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Standing {
+    Member,
+    /// The node has lost entries that it had acknowledged, and does not vote until it has caught up.
+    Restored,
+    /// The node has applied entries that the cluster's history does not contain, and has left Raft.
+    Forked,
+}
+
+impl From<Standing> for v1::Standing {
+    fn from(standing: Standing) -> Self {
+        match standing {
+            Standing::Member => Self::Unspecified,
+            Standing::Restored => Self::Restored,
+            Standing::Forked => Self::Forked,
+        }
+    }
+}
+
+/// What an operator does about a node that has forked.
+pub const TWO_HISTORIES_REMEDY: &str = "do not rejoin or remove it yet, and follow \"Two histories\" in the guide's \
+     operate/disaster-recovery.md";
 
 /// Why a proposal or a read failed.
 #[derive(Clone, Debug, thiserror::Error)]
@@ -118,6 +153,8 @@ impl From<MetaError> for Failure {
             }
             MetaError::NoQuorum(call) => {
                 let failure = call.lines.into_iter().fold(failure, Failure::because);
+                let failure =
+                    if call.has_forked { failure.because(TWO_HISTORIES_REMEDY) } else { failure };
                 let failure = if call.is_outcome_unknown { failure.maybe_made() } else { failure };
                 failure.hint(vsd_base::call::STALE_HINT)
             }
@@ -135,12 +172,19 @@ pub struct QuorumReport {
     pub lines: Vec<String>,
     /// The command may have been applied.
     pub(crate) is_outcome_unknown: bool,
+    /// The asking node is [`Standing::Forked`], so it follows no leader, however many voters answer.
+    pub(crate) has_forked: bool,
 }
 
 impl std::fmt::Display for QuorumReport {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let need = self.voters / 2 + 1;
-        if self.reachable < need {
+        if self.has_forked {
+            write!(
+                f,
+                "two histories: this node has changes that the cluster has lost, so it has left the cluster"
+            )
+        } else if self.reachable < need {
             write!(
                 f,
                 "no quorum: {} of {} voters reachable (need {need})",
@@ -162,8 +206,13 @@ mod tests {
 
     #[test]
     fn no_refusal_hides_that_an_earlier_attempt_may_have_been_applied() {
-        let report =
-            QuorumReport { reachable: 1, voters: 3, lines: Vec::new(), is_outcome_unknown: false };
+        let report = QuorumReport {
+            reachable: 1,
+            voters: 3,
+            lines: Vec::new(),
+            is_outcome_unknown: false,
+            has_forked: false,
+        };
         for refusal in [
             MetaError::NoQuorum(report),
             MetaError::NotLeader { leader: None },

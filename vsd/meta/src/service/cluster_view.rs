@@ -17,6 +17,7 @@ use vs_core::{
     state::NodeState,
     sync::lock,
     unit::millis,
+    version::COMMAND_VERSION,
 };
 use vs_wire::{MemberStatus, v1};
 use vsd_base::{
@@ -162,7 +163,7 @@ impl ClusterMonitor {
         from: NodeId,
         report: v1::HeartbeatRequest,
     ) -> IncidentAnswer {
-        let v1::HeartbeatRequest { member, node, incidents_digest, incidents } = report;
+        let v1::HeartbeatRequest { member, node, incidents_digest, incidents, .. } = report;
         self.health().record_heartbeat(from, self.0.leadership.now_ms());
         lock(&self.0.reports)
             .insert(from, v1::HeartbeatRequest { member, node, ..Default::default() });
@@ -389,7 +390,19 @@ impl ClusterMonitor {
             node: Some(self.own_node()),
             incidents_digest: offer.digest,
             incidents: offer.encoded,
+            chain: self.own_chain().ok().flatten(),
         }
+    }
+
+    /// Returns `None` until an upgrade is finished, which starts the chain again.
+    fn own_chain(&self) -> Result<Option<v1::ChainHash>, TableError> {
+        let state = self.0.state.read();
+        let chain = v1::ChainHash {
+            index: state.applied()?,
+            hash: state.chain()?.to_vec(),
+            command_version: COMMAND_VERSION,
+        };
+        Ok(state.view().upgrade()?.is_current().then_some(chain))
     }
 
     fn own_node(&self) -> v1::NodeInfo {

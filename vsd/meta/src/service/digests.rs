@@ -3,17 +3,24 @@
 //!
 //! The entry is a [`Command::Mark`], after which every node keeps its state for a while. The chain
 //! over all changes ([`crate::raft::generation`]) also shows replicas that once differed and agree
-//! now.
+//! now. It costs nothing to read, so every heartbeat carries it, and the leader compares it with its own.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
-use vs_core::{hash::Hasher, id::NodeId, sync::lock};
+use vs_core::{hash::Hasher, id::NodeId, sync::lock, version::COMMAND_VERSION};
 use vs_wire::v1;
 use vsd_base::boxed;
 use vsd_core_state::meta::{Command, table::Response, without_wording};
 
 use super::{handle::Meta, meta_node::MetaNode};
-use crate::raft::{generation::StateRead, peers::PeerError, types::MetaError};
+use crate::raft::{
+    generation::{LANDMARKS, StateRead},
+    peers::PeerError,
+    types::MetaError,
+};
 
 /// How long a replica may take to apply the marked entry.
 const CATCH_UP: Duration = Duration::from_secs(5);
@@ -70,6 +77,11 @@ impl Meta {
         lock(&self.inner.replica_verdicts).clone()
     }
 
+    /// The nodes that have left Raft because they have another history. Only the leader and those nodes know.
+    pub fn forked_nodes(&self) -> BTreeSet<NodeId> {
+        self.inner.forked_nodes()
+    }
+
     pub fn set_replica_verdicts(&self, verdicts: BTreeMap<NodeId, bool>) {
         *lock(&self.inner.replica_verdicts) = verdicts;
     }
@@ -93,6 +105,17 @@ impl Meta {
 }
 
 impl MetaNode {
+    /// Records that a node has diverged if its chain differs from this node's. Only a full comparison takes that back.
+    pub(super) fn compare_chain(&self, node: NodeId, theirs: &v1::ChainHash) {
+        let Some(own) = self.state.generation().chain_at(theirs.index) else { return };
+        if theirs.command_version == COMMAND_VERSION
+            && theirs.hash != own
+            && lock(&self.replica_verdicts).insert(node, false) != Some(false)
+        {
+            tracing::error!(%node, "the metadata of this node differs from the leader's");
+        }
+    }
+
     /// The digest of the state right after the marked entry at `index`.
     #[boxed]
     pub(crate) async fn digest(&self, index: u64) -> Result<v1::DigestResponse, MetaError> {
@@ -145,7 +168,7 @@ fn digest(index: u64, state: &StateRead) -> Result<v1::DigestResponse, MetaError
         let Some((last, _)) = page.last() else { break };
         // the first key after it
         from = [last.as_slice(), &[0]].concat();
-        for (key, value) in &page {
+        for (key, value) in page.iter().filter(|(key, _)| key != LANDMARKS) {
             records += 1;
             for part in [key, without_wording(key, value).as_ref().unwrap_or(value)] {
                 hasher.update(&u64::try_from(part.len()).unwrap_or(u64::MAX).to_le_bytes());

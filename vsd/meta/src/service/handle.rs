@@ -1,6 +1,9 @@
 //! [`Meta`]: what the rest of the daemon does with the metadata.
 
-use std::sync::{Arc, Mutex};
+use std::{
+    collections::BTreeSet,
+    sync::{Arc, Mutex},
+};
 
 use tokio::{
     runtime::{Handle, Runtime},
@@ -22,6 +25,7 @@ use vsd_base::{
     call::{Call, CommandOrigin},
     metrics::{Metrics, Value},
     poll::Poller,
+    supervisor::Supervisor,
 };
 use vsd_core_catalog::videos::Catalog;
 use vsd_core_cluster::{
@@ -48,7 +52,10 @@ use super::{
 };
 use crate::{
     raft::{
-        database::OpenError, generation::StateRead, leadership::CurrentLeader, types::MetaError,
+        database::OpenError,
+        generation::StateRead,
+        leadership::CurrentLeader,
+        types::{MetaError, Standing},
     },
     sealing::SealingKeys,
     tls::node::NodeTls,
@@ -270,6 +277,11 @@ impl Meta {
         self.inner.leadership.poller()
     }
 
+    /// Runs the long-lived tasks of this node.
+    pub fn supervisor(&self) -> &Supervisor {
+        &self.inner.supervisor
+    }
+
     /// The term in which this node leads, if it does.
     pub fn leader_term(&self) -> Option<LeaderTerm> {
         self.inner.leadership.leader_term()
@@ -323,6 +335,12 @@ impl Meta {
                 let verdicts = lock(&node.replica_verdicts);
                 let diverged = verdicts.iter().filter(|(_, is_same)| !**is_same);
                 report.diverged_nodes = diverged.map(|(other, _)| other.0).collect();
+                report.forked_nodes = node.forked_nodes().iter().map(|node| node.0).collect();
+                report.damaged_snapshots = node.state.damaged_snapshots();
+
+                let tasks = &node.supervisor;
+                report.failing_tasks = tasks.failing_tasks().into_iter().map(Into::into).collect();
+                report.stuck_tasks = tasks.stuck_tasks().into_iter().map(Into::into).collect();
             }
             info
         }));
@@ -436,6 +454,17 @@ impl Meta {
             Err(error) => tracing::warn!(%error, "cannot flush the metadata state"),
         }
         tracing::debug!(log = %self.inner.log.path().display(), "the metadata is closed");
+    }
+}
+
+impl MetaNode {
+    /// The nodes that have left Raft because they have another history, as far as this node knows.
+    pub(crate) fn forked_nodes(&self) -> BTreeSet<NodeId> {
+        if self.standing.standing() == Standing::Forked {
+            return [self.node].into();
+        }
+        let leads = self.leadership.current_leader() == CurrentLeader::ThisNode;
+        if leads { self.peers.forked() } else { BTreeSet::new() }
     }
 }
 

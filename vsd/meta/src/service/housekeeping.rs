@@ -21,6 +21,7 @@ const STEPS_MAX: u32 = 20;
 /// Bytes of log after which a snapshot is made, however few entries they are: parts are large.
 const SNAPSHOT_LOG_BYTES: u64 = 64 << 20;
 
+#[derive(Clone)]
 pub(crate) struct Housekeeping {
     pub(crate) raft: Raft,
     pub(crate) clock: LeaderClock,

@@ -25,12 +25,12 @@ use super::{
     meta_node::MetaNode,
 };
 use crate::raft::{
-    generation::{StateRead, wall_ms},
+    generation::StateRead,
     history::{position_from_wire, position_of, position_to_wire},
     log::RaftLog,
     peers::PeerError,
     rollback::{DiskEvidence, Witness},
-    types::LogEntry,
+    types::{LogEntry, Standing, wall_ms},
 };
 
 /// How long a delete waits for the journal.
@@ -168,6 +168,16 @@ impl Meta {
     /// Fails once this node is known to have been rolled back. It then has to stop.
     pub fn check_not_rolled_back(&self) -> Result<(), Failure> {
         self.inner.guard.check()
+    }
+
+    /// Fails while the journal on the disks is newer than this node's metadata, and so must not be overwritten.
+    pub fn check_journal_may_change(&self) -> Result<(), Failure> {
+        self.check_not_rolled_back()?;
+        if self.inner.standing.standing() == Standing::Restored {
+            let what = "this node was rolled back, and has not caught up with the cluster yet";
+            return Err(Failure::new(ErrorCode::Busy, what));
+        }
+        Ok(())
     }
 
     /// Fails if chunk directories that the node has not started with show that it was rolled back.

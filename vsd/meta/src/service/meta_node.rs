@@ -4,11 +4,11 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     net::IpAddr,
     path::{Path, PathBuf},
-    pin::Pin,
     sync::{Arc, Mutex},
     time::Duration,
 };
 
+use futures::future::BoxFuture;
 use openraft::{BasicNode, Config, ServerState, SnapshotPolicy};
 use tokio::{runtime::Handle, sync::watch};
 use tokio_util::sync::CancellationToken;
@@ -19,7 +19,7 @@ use vs_core::{
     version::COMMAND_VERSION,
 };
 use vs_wire::v1;
-use vsd_base::{boxed, call::CommandOrigin, config::JournalMode};
+use vsd_base::{boxed, call::CommandOrigin, config::JournalMode, supervisor::Supervisor};
 use vsd_core_cluster::cluster::FullNodeReport;
 use vsd_core_state::{
     meta::{Command, LayoutCache},
@@ -45,6 +45,7 @@ use crate::{
         rebuild::rebuild_state_if_damaged,
         rollback::{DiskEvidence, RollbackGuard},
         snapshot_transfer::SnapshotReceiver,
+        standing::StandingGuard,
         state::{Raft, StateStore},
         types::MetaError,
     },
@@ -104,8 +105,6 @@ pub enum OpenMode {
     Existing,
 }
 
-type Task = Pin<Box<dyn Future<Output = ()> + Send>>;
-
 /// The parts that serve the calls of this node and of others.
 pub(crate) struct MetaNode {
     pub(crate) node: NodeId,
@@ -127,6 +126,8 @@ pub(crate) struct MetaNode {
     pub(crate) sealing_keys: Arc<SealingKeys>,
     pub(crate) timing: Timing,
     pub(crate) guard: RollbackGuard,
+    pub(crate) standing: StandingGuard,
+    pub(crate) supervisor: Supervisor,
     pub(crate) journal: JournalBarrier,
     /// Held during a change of the voters, which takes two entries.
     changing_voters: Arc<tokio::sync::Mutex<()>>,
@@ -152,34 +153,69 @@ fn open_stores(options: &MetaOptions) -> Result<(RaftLog, StateStore), OpenError
     Ok((log, state))
 }
 
-/// Starts Raft, on Raft's own threads.
-pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, OpenError> {
-    let (log, state) = open_stores(&options)?;
-
-    let node = options.node;
+fn open_peers(options: &MetaOptions, state: &StateStore) -> Result<Peers, OpenError> {
     let existing =
         state.read().view().cluster().map_err(|error| OpenError::damaged(&options.dir, error))?;
     let incarnation = existing.map_or(options.incarnation, |cluster| cluster.incarnation.into());
-    let me = PeerIdentity { cluster: options.cluster, incarnation, node };
+    let me = PeerIdentity { cluster: options.cluster, incarnation, node: options.node };
+
     let connector = options.tls.connector.clone();
     let peers =
         Peers::new(me, connector, options.source_ip, options.dir.parent(), Handle::current());
     for (seed, addr) in &options.seeds {
         peers.set_addr(*seed, addr);
     }
-    peers.set_addr(node, &options.addr);
+    peers.set_addr(options.node, &options.addr);
+    Ok(peers)
+}
+
+/// Reads this node's standing, and marks it as restored if its chunk directories are ahead of its log.
+fn open_standing(
+    options: &MetaOptions,
+    guard: &RollbackGuard,
+    log: &RaftLog,
+    state: &StateStore,
+    peers: &Peers,
+) -> Result<StandingGuard, OpenError> {
+    let standing = StandingGuard::open(log.clone(), state.clone(), peers.clone());
+    let standing = standing.map_err(|error| OpenError::damaged(&options.dir, error))?;
+
+    // A node that is joining may have directories from an earlier life, but has acknowledged nothing.
+    let history = guard.history().map_err(|error| OpenError::damaged(&options.dir, error))?;
+    let is_member = history.members.get_node(&options.node.0).is_some();
+    if is_member && options.disks.divergence_from(&history).is_some() {
+        standing.mark_restored();
+    }
+    Ok(standing)
+}
+
+/// Starts Raft, on Raft's own threads.
+pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, OpenError> {
+    let (log, state) = open_stores(&options)?;
+
+    let node = options.node;
+    let peers = open_peers(&options, &state)?;
 
     let guard = RollbackGuard::new(&options.dir, log.clone(), state.clone(), peers.clone());
     let checked = guard.check_at_start(&options.disks).await;
     let is_sole_voter = checked.map_err(|failure| OpenError::Guard(Box::new(failure)))?;
+    let standing = open_standing(&options, &guard, &log, &state, &peers)?;
 
-    let network = NetworkFactory { peers: peers.clone(), guard: guard.clone() };
+    let network =
+        NetworkFactory { peers: peers.clone(), guard: guard.clone(), state: state.clone() };
     let config = Arc::new(raft_config(&options, is_sole_voter));
     let raft = Raft::new(node.0, config, network, log.clone(), state.clone());
     let raft = raft.await.map_err(|error| OpenError::damaged(&options.dir, error))?;
 
     let stop = CancellationToken::new();
-    let leadership = Leadership::new(node, peers.clone(), raft.metrics(), options.election_timeout);
+    let supervisor = Supervisor::default();
+    let leadership = Leadership::new(
+        node,
+        peers.clone(),
+        standing.clone(),
+        raft.metrics(),
+        options.election_timeout,
+    );
     let elections = Elections {
         raft: raft.clone(),
         leadership: leadership.clone(),
@@ -195,7 +231,7 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
         peers: peers.clone(),
         applied: state.watch_applied(),
     };
-    let read_barrier = ReadBarrier::start(reader, stop.clone());
+    let read_barrier = ReadBarrier::start(reader, &supervisor, stop.clone());
     let clock = LeaderClock::new(leadership.clone(), state.clone(), options.timing);
     let proposals = Proposals::new(
         raft.clone(),
@@ -203,7 +239,7 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
         peers.clone(),
         state.clone(),
         clock.clone(),
-        Handle::current(),
+        &supervisor,
     );
     let layouts = LayoutCache::default();
     let monitor = ClusterMonitor::new(
@@ -235,6 +271,8 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
         timing: options.timing,
         audit: Arc::default(),
         guard,
+        standing,
+        supervisor,
         journal: JournalBarrier::new(options.journal),
         changing_voters: Arc::default(),
         replica_verdicts: Mutex::default(),
@@ -242,19 +280,38 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
     inner.load_peer_addrs();
 
     // Elections run first, because a cluster of one has to elect itself in `ensure_cluster`.
-    let run = |task| drop(tokio::spawn(inner.stop.clone().run_until_cancelled_owned(task)));
-    run(Box::pin(inner.elections.clone().run()) as Task);
+    inner.spawn(inner.supervisor.vital("raft-elections", inner.elections.clone().run()));
     inner.ensure_cluster(&options).await?;
     inner.load_peer_addrs();
 
-    run(Box::pin(inner.housekeeping(clock).run()));
-    run(Box::pin(inner.leader_tasks().run()));
-    run(Box::pin(inner.audit.clone().run(node, inner.proposals.clone(), inner.state.clone())));
-    run(Box::pin(inner.monitor.clone().run()));
+    inner.spawn_upkeep(clock);
     Ok(inner)
 }
 
 impl MetaNode {
+    fn spawn(&self, task: BoxFuture<'static, ()>) {
+        tokio::spawn(self.stop.clone().run_until_cancelled_owned(task));
+    }
+
+    /// Starts the tasks that change the metadata only by commands, and so can be restarted.
+    fn spawn_upkeep(&self, clock: LeaderClock) {
+        let housekeeping = self.housekeeping(clock);
+        self.spawn(self.supervisor.restarting("housekeeping", move || housekeeping.clone().run()));
+
+        let leader_tasks = self.leader_tasks();
+        self.spawn(self.supervisor.restarting("membership", move || leader_tasks.clone().run()));
+
+        let node = self.node;
+        let audit = self.audit.clone();
+        let proposals = self.proposals.clone();
+        let state = self.state.clone();
+        let write_audit = move || audit.clone().run(node, proposals.clone(), state.clone());
+        self.spawn(self.supervisor.restarting("audit-log", write_audit));
+
+        // This task carries the reports of all other tasks, so nobody would hear of its own failures.
+        self.spawn(self.supervisor.vital("heartbeats", self.monitor.clone().run()));
+    }
+
     fn housekeeping(&self, clock: LeaderClock) -> Housekeeping {
         Housekeeping {
             raft: self.raft.clone(),
@@ -449,6 +506,7 @@ fn raft_config(options: &MetaOptions, is_sole_voter: bool) -> Config {
     let vote_timeout_ms = vote_timeout_ms(options.election_timeout);
     Config {
         cluster_name: "v-stack".to_owned(),
+        // `Config::validate` would refuse an interval above the election timeout, but here it is only the timeout of an append.
         heartbeat_interval: APPEND_TIMEOUT_MS,
         enable_heartbeat: false,
         election_timeout_min: vote_timeout_ms,
@@ -460,7 +518,7 @@ fn raft_config(options: &MetaOptions, is_sole_voter: bool) -> Config {
         snapshot_policy: SnapshotPolicy::LogsSinceLast(snapshot_entries),
         max_in_snapshot_log_to_keep: snapshot_entries / 4,
         replication_lag_threshold: snapshot_entries.saturating_mul(2),
-        // A follower whose old image was put back catches up.
+        // A follower whose old image was put back catches up. `StandingGuard` keeps it from voting until then.
         allow_log_reversion: Some(true),
         ..Config::default()
     }

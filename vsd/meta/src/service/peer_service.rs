@@ -26,13 +26,15 @@ use super::{admission::token_needed, journal_barrier::JournalMark, meta_node::Me
 use crate::{
     raft::{
         history::{position_of, position_to_wire},
+        landmarks::Landmark,
         leadership::CurrentLeader,
         network::AppendReply,
         peers::TLS_PREFACE,
         propose::{ForwardedCommand, ProposeReply},
         quorum::raft_state_name,
         snapshot_transfer::SnapshotPiece,
-        types::{MetaError, TypeConfig},
+        standing::LeaderClaim,
+        types::{LeaderId, LogId, MetaError, Standing, TypeConfig, Vote},
     },
     sealing::KeyBytes,
     tls::node::Transport,
@@ -135,6 +137,13 @@ fn encode_reply<T: Serialize, E: Serialize>(answer: &Result<T, E>) -> Response<v
     Response::new(v1::Kept { kept: codec::encode(answer).into(), ..v1::Kept::default() })
 }
 
+/// The response of a node whose standing keeps a message from Raft.
+fn refusal(standing: Standing) -> Response<v1::Kept> {
+    let mut response = encode_reply(&Err::<(), _>(standing));
+    response.get_mut().set_standing(standing.into());
+    response
+}
+
 fn decode_message<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, Status> {
     codec::decode(bytes).map_err(|error| {
         let failure = Failure::new(ErrorCode::Invalid, "cannot decode a message from another node")
@@ -163,6 +172,22 @@ impl PeerService {
         Ok((request.into_inner(), from))
     }
 
+    /// Returns the response to a leader's message if it must not reach Raft. `entries` are those that the message names.
+    async fn refusal_of_leader(
+        &self,
+        vote: Vote,
+        message: &v1::Kept,
+        mut entries: Vec<Landmark>,
+    ) -> Result<Option<Response<v1::Kept>>, Status> {
+        if !message.landmarks.is_empty() {
+            entries.extend(decode_message::<Vec<Landmark>>(&message.landmarks)?);
+        }
+
+        let claim = LeaderClaim { vote, acknowledged: message.acknowledged, entries };
+        let admitted = self.0.standing.admit(&claim, self.0.leadership.own_progress()).await;
+        Ok(admitted.err().map(refusal))
+    }
+
     /// The node that the connection's certificate names; none where that is not required.
     fn certified(&self) -> Result<Option<NodeId>, Status> {
         match self.1 {
@@ -182,6 +207,11 @@ impl peer_server::Peer for PeerService {
     async fn vote(&self, request: Request<v1::Kept>) -> Result<Response<v1::Kept>, Status> {
         let (message, _) = self.verify_caller(request)?;
         let vote: VoteRequest<TypeConfig> = decode_message(&message.kept)?;
+        let standing = self.0.standing.standing();
+        if standing != Standing::Member {
+            return Ok(refusal(standing));
+        }
+
         let answer = self.0.raft.vote(vote).await;
         if matches!(&answer, Ok(VoteResponse { vote_granted: true, .. })) {
             self.0.leadership.record_vote();
@@ -192,6 +222,13 @@ impl peer_server::Peer for PeerService {
     async fn append(&self, request: Request<v1::Kept>) -> Result<Response<v1::Kept>, Status> {
         let (message, _) = self.verify_caller(request)?;
         let append: AppendEntriesRequest<TypeConfig> = decode_message(&message.kept)?;
+
+        let entries = append.entries.iter().map(Landmark::from);
+        let entries = entries.chain(append.prev_log_id.map(Landmark::from)).collect();
+        if let Some(refusal) = self.refusal_of_leader(append.vote, &message, entries).await? {
+            return Ok(refusal);
+        }
+
         // The contact is recorded before the entries are durable, which may take long.
         if append.vote.committed && append.vote >= self.0.leadership.metrics().vote {
             self.0.guard.forget_peers();
@@ -208,6 +245,11 @@ impl peer_server::Peer for PeerService {
         let (message, _) = self.verify_caller(request)?;
         let piece: SnapshotPiece = decode_message(&message.kept)?;
 
+        let entries = Vec::from_iter(piece.last_log_id().map(Landmark::from));
+        if let Some(refusal) = self.refusal_of_leader(piece.vote, &message, entries).await? {
+            return Ok(refusal);
+        }
+
         // An install that finds the disk full stops Raft. Besides this piece, it needs room to copy
         // the file and to unpack it.
         let piece_bytes = piece.data.len() as u64;
@@ -221,7 +263,8 @@ impl peer_server::Peer for PeerService {
         }
 
         let sender_vote = piece.vote;
-        let answer = self.0.snapshot_receiver.receive(piece).await.map_err(status)?;
+        let answer = self.0.snapshot_receiver.receive(piece).await;
+        let answer = answer.map_err(|failure| status_from_failure(&failure))?;
         let is_from_leader = answer.as_ref().is_ok_and(|reply| reply.vote <= sender_vote);
         if is_from_leader {
             self.0.leadership.record_leader_contact(message.quorum_ms, None, 0);
@@ -240,10 +283,15 @@ impl peer_server::Peer for PeerService {
 
         let last = LeaderTerm::new(poll.last_term, NodeId(poll.last_leader));
         let granted = self.0.elections.grants_pre_vote((last, poll.last_index));
+        let last_leader = LeaderId { term: poll.last_term, node_id: poll.last_leader };
+        let vetoes = self.0.standing.vetoes(LogId::new(last_leader, poll.last_index));
+
         let metrics = self.0.leadership.metrics();
         let state = raft_state_name(metrics.state).to_owned();
         Ok(Response::new(v1::PollResponse {
             granted,
+            vetoes,
+            standing: v1::Standing::from(self.0.standing.standing()).into(),
             state,
             term: metrics.current_term,
             caller_removed,
@@ -305,7 +353,8 @@ impl peer_server::Peer for PeerService {
             let journaled = self.0.wait_for_own_journal(mark).await;
             journaled.map_err(|failure| status_from_failure(&failure))?;
         }
-        Ok(Response::new(v1::ReadIndexResponse { index }))
+        let term = self.0.leadership.metrics().current_term;
+        Ok(Response::new(v1::ReadIndexResponse { index, term }))
     }
 
     async fn heartbeat(
@@ -316,6 +365,9 @@ impl peer_server::Peer for PeerService {
         let metrics = self.0.leadership.metrics();
         let is_member = metrics.membership_config.membership().get_node(&from.0).is_some();
         let answer = if is_member {
+            if let Some(chain) = &report.chain {
+                self.0.compare_chain(from, chain);
+            }
             self.0.monitor.record_heartbeat(from, report)
         } else {
             Default::default()

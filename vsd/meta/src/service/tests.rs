@@ -2,6 +2,7 @@
 
 pub(crate) mod cluster;
 pub(crate) mod disorder;
+mod faults;
 mod incarnation;
 pub(crate) mod install;
 pub(crate) mod kill;
@@ -59,11 +60,16 @@ async fn close(meta: Meta) {
     let dir = meta.inner.log.path().parent().expect("in a folder").to_owned();
     meta.shutdown().await;
     drop(meta);
+    wait_until_closed(&dir).await;
+}
+
+/// Waits until this process has no open file in a folder.
+async fn wait_until_closed(dir: &Path) {
     let is_open = || {
         let files = std::fs::read_dir("/proc/self/fd").expect("Linux").filter_map(Result::ok);
         files
             .filter_map(|file| std::fs::read_link(file.path()).ok())
-            .any(|target| target.starts_with(&dir))
+            .any(|target| target.starts_with(dir))
     };
     while is_open() {
         tokio::time::sleep(Duration::from_millis(10)).await;

@@ -363,3 +363,28 @@ async fn a_change_of_voters_that_stopped_halfway_is_finished() {
     })
     .await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_candidate_waits_for_its_own_vote_before_it_campaigns_again() {
+    let mut members = start_three().await;
+    wait_until("the voters are settled", || {
+        let voters = |member: &Member| {
+            metrics(member.meta()).membership_config.membership().get_joint_config().clone()
+        };
+        members.iter().all(|member| voters(member) == [[1, 2, 3].into()])
+    })
+    .await;
+    let term = metrics(members[0].meta()).current_term;
+    for member in &members[1..] {
+        member.meta().inner.log.set_sync_hook(Box::new(|sync| {
+            std::thread::sleep(Duration::from_millis(100));
+            sync()
+        }));
+    }
+
+    members[0].stop().await;
+    propose_with_retry(members[1].meta(), upload_begin(1)).await;
+
+    let elections = metrics(members[1].meta()).current_term - term;
+    assert!(elections <= 8, "{elections} elections");
+}

@@ -56,12 +56,8 @@ async fn a_piece_is_taken_only_behind_those_of_its_own_transfer() {
     let meta = open(dir.path()).await;
     let mut state = meta.inner.state.clone();
     let vote = Vote::new_committed(99, 2);
-    let mut begun = OutgoingSnapshot::open(vote, state.build_snapshot().await.expect("built"))
-        .await
-        .expect("opened");
-    let mut other = OutgoingSnapshot::open(vote, state.build_snapshot().await.expect("built"))
-        .await
-        .expect("opened");
+    let mut begun = OutgoingSnapshot::new(vote, state.build_snapshot().await.expect("built"));
+    let mut other = OutgoingSnapshot::new(vote, state.build_snapshot().await.expect("built"));
     let is_taken = async |transfer: &mut OutgoingSnapshot, offset| {
         let mut piece = transfer.piece_at(offset).await.expect("readable");
         piece.done = false;

@@ -1,0 +1,223 @@
+//! Keeps a node whose log went back in time from undoing acknowledged changes (JRN-5).
+//!
+//! Raft assumes that a node keeps whatever it has synced. A node that is restored from an image breaks that assumption:
+//! together with a node that merely lags, it can elect a leader that lacks committed entries.
+//!
+//! - A node is *restored* if its chunk directories remember entries that its log does not have, or if the leader
+//!   remembers that it has acknowledged such entries. It has also forgotten its votes. So it takes entries only from a
+//!   leader that a quorum confirms without it, and it votes again once it has applied that leader's log.
+//! - Where nothing shows the loss, a second history begins. A node is *forked* once a leader's log contradicts what the
+//!   node has committed. Raft would overwrite the only record of those changes, so the node takes no further message.
+//!
+//! A node that lags, or that has lost unsynced entries in a power cut, is neither.
+
+use std::{
+    cell::LazyCell,
+    sync::{Arc, Mutex},
+    time::Duration,
+};
+
+use vs_core::{id::NodeId, sync::lock};
+use vs_wire::v1;
+
+use super::{
+    landmarks::Landmark,
+    log::{LogError, RaftLog},
+    peers::Peers,
+    state::StateStore,
+    types::{LogId, Standing, TWO_HISTORIES_REMEDY, Vote},
+};
+
+/// How long a leader may take to prove that it has a quorum.
+const CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// What a leader's message says about the leader and its log.
+pub(crate) struct LeaderClaim {
+    pub(crate) vote: Vote,
+    /// The highest index that this node has acknowledged to the leader.
+    pub(crate) acknowledged: u64,
+    /// Some entries of the leader's history.
+    pub(crate) entries: Vec<Landmark>,
+}
+
+/// How far this node's Raft is, according to its metrics. They may lag behind the log.
+#[derive(Clone, Copy)]
+pub(crate) struct OwnProgress {
+    pub(crate) last_index: u64,
+    pub(crate) committed: Option<LogId>,
+}
+
+/// Decides whether this node votes, and whose entries it takes. Clones share their state.
+#[derive(Clone)]
+pub(crate) struct StandingGuard(Arc<Shared>);
+
+struct Shared {
+    log: RaftLog,
+    state: StateStore,
+    peers: Peers,
+    current: Mutex<Current>,
+    /// Held while a leader is asked for its quorum.
+    confirming: tokio::sync::Mutex<()>,
+}
+
+#[derive(Clone, Copy)]
+struct Current {
+    standing: Standing,
+    /// The entry that a restored node has to apply, once a leader is confirmed. Its id names that leader.
+    catch_up_to: Option<LogId>,
+}
+
+impl StandingGuard {
+    pub(crate) fn open(log: RaftLog, state: StateStore, peers: Peers) -> Result<Self, LogError> {
+        let standing = log.standing(peers.me().incarnation)?;
+        log_standing(standing);
+
+        let current = Mutex::new(Current { standing, catch_up_to: None });
+        Ok(Self(Arc::new(Shared { log, state, peers, current, confirming: Default::default() })))
+    }
+
+    pub(crate) fn standing(&self) -> Standing {
+        let Current { standing, catch_up_to } = *lock(&self.0.current);
+        if catch_up_to.is_some() && self.applied() >= catch_up_to {
+            tracing::info!("this node has caught up with the cluster, and votes again");
+            self.change(Standing::Restored, Standing::Member);
+            return lock(&self.0.current).standing;
+        }
+        standing
+    }
+
+    /// Records that this node has lost entries which it had synced.
+    pub(crate) fn mark_restored(&self) {
+        self.change(Standing::Member, Standing::Restored);
+    }
+
+    /// Whether this node has applied an entry that a log which ends with `last` cannot contain.
+    ///
+    /// A majority would refuse such a candidate anyway, unless one of them was restored without noticing.
+    pub(crate) fn vetoes(&self, last: LogId) -> bool {
+        self.standing() != Standing::Forked && self.applied() > Some(last)
+    }
+
+    /// Returns the standing that keeps a leader's message from Raft, if there is one.
+    pub(crate) async fn admit(
+        &self,
+        claim: &LeaderClaim,
+        own: OwnProgress,
+    ) -> Result<(), Standing> {
+        // The vote is read last. Before that, the log may have been changed by the sender's successor.
+        let committed = own.committed.max(self.applied());
+        let has_forked = committed.is_some_and(|last| self.contradicts_any(last, &claim.entries));
+        if has_forked && self.follows(claim.vote) {
+            self.change(self.standing(), Standing::Forked);
+        }
+        if claim.acknowledged > own.last_index
+            && self.lacks(claim.acknowledged)
+            && self.follows(claim.vote)
+        {
+            self.mark_restored();
+        }
+
+        match self.standing() {
+            Standing::Member => Ok(()),
+            Standing::Restored if self.is_confirmed(claim).await => Ok(()),
+            refusing => Err(refusing),
+        }
+    }
+
+    /// Whether a quorum has confirmed this leader or an earlier one, while this node was refusing all messages.
+    async fn is_confirmed(&self, claim: &LeaderClaim) -> bool {
+        let _confirming = self.0.confirming.lock().await;
+        let leader = claim.vote.leader_id;
+        let current = *lock(&self.0.current);
+        match current {
+            Current { standing: Standing::Restored, catch_up_to: None } => {}
+            Current { standing: Standing::Restored, catch_up_to: Some(target) } => {
+                return leader >= target.leader_id;
+            }
+            Current { standing, .. } => return standing == Standing::Member,
+        }
+
+        let request = v1::ReadIndexRequest::default();
+        let asked = self.0.peers.call(
+            NodeId(leader.node_id),
+            CONFIRM_TIMEOUT,
+            request,
+            |mut to, request| async move { to.read_index(request).await },
+        );
+        // A leader of the previous release sends no term.
+        let Some(answer) = asked.await.ok().filter(|it| [0, leader.term].contains(&it.term)) else {
+            return false;
+        };
+
+        let mut current = lock(&self.0.current);
+        let is_restored = current.standing == Standing::Restored;
+        if is_restored {
+            current.catch_up_to = Some(LogId::new(leader, answer.index.max(claim.acknowledged)));
+        }
+        is_restored
+    }
+
+    /// Whether any of these entries cannot be in the history that this node has committed.
+    fn contradicts_any(&self, last_committed: LogId, entries: &[Landmark]) -> bool {
+        let own_landmarks = LazyCell::new(|| self.0.state.generation().landmarks());
+        let own_entry = |index: u64| {
+            let logged = self.0.log.reader().forwards_from(index).next().and_then(Result::ok);
+            let logged = logged.as_ref().map(Landmark::from);
+            logged
+                .into_iter()
+                .chain(own_landmarks.iter().copied())
+                .find(|own| own.id.index == index)
+        };
+
+        entries.iter().any(|entry| {
+            // Usually all commands are new, and nothing is read.
+            let is_known_command =
+                entry.wall_ms.is_some() && entry.id.index <= last_committed.index;
+            entry.contradicts(last_committed.into())
+                || (is_known_command
+                    && own_entry(entry.id.index).is_some_and(|own| entry.contradicts(own)))
+        })
+    }
+
+    /// Whether this is the vote of an elected leader that this node has not seen deposed.
+    fn follows(&self, vote: Vote) -> bool {
+        vote.committed && self.0.log.vote().is_ok_and(|own| own.is_none_or(|own| vote >= own))
+    }
+
+    fn lacks(&self, index: u64) -> bool {
+        let Ok(last) = self.0.log.last() else { return false };
+        [last, self.applied()].into_iter().flatten().all(|id| id.index < index)
+    }
+
+    /// A state that cannot be read stops Raft, so it counts as empty here.
+    fn applied(&self) -> Option<LogId> {
+        self.0.state.applied().ok().flatten()
+    }
+
+    /// Changes the standing, unless another caller has changed it meanwhile.
+    fn change(&self, from: Standing, to: Standing) {
+        let mut current = lock(&self.0.current);
+        if current.standing != from || from == to {
+            return;
+        }
+
+        *current = Current { standing: to, catch_up_to: None };
+        log_standing(to);
+        // A log that cannot be written stops Raft.
+        let _ = self.0.log.set_standing(self.0.peers.me().incarnation, to);
+    }
+}
+
+fn log_standing(standing: Standing) {
+    match standing {
+        Standing::Member => {}
+        Standing::Restored => tracing::warn!(
+            "the metadata of this node was rolled back to an older state; it does not vote until it has caught up \
+             with a majority of the other voters"
+        ),
+        Standing::Forked => tracing::error!(
+            "two histories: this node has changes that the cluster has lost, so it has left the cluster and deletes \
+             nothing; {TWO_HISTORIES_REMEDY}"
+        ),
+    }
+}
