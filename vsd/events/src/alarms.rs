@@ -75,6 +75,7 @@ fn observe_node(meta: &Meta, node: &v1::NodeInfo) -> Vec<Observation> {
 
 fn observe_replicas(meta: &Meta, raised: &BTreeSet<Alarm>) -> Vec<Observation> {
     let mut verdicts = meta.replica_verdicts();
+    verdicts.extend(meta.forked_nodes().into_iter().map(|node| (node, false)));
     verdicts.retain(|node, _| !meta.is_removed(*node));
     let removed =
         raised.iter().filter_map(|alarm| alarm.node()).filter(|node| meta.is_removed(*node));

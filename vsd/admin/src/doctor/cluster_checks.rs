@@ -169,7 +169,7 @@ fn availability(health: &Health) -> [Check; 3] {
 }
 
 /// Whether the videos are intact, and whether there is room for more.
-fn data(health: &Health) -> [Check; 10] {
+fn data(health: &Health) -> [Check; 11] {
     let chunks = match health.moves {
         Some((ref repair, _)) => health
             .check(Subject::Redundancy, "every chunk has all its replicas")
@@ -218,6 +218,7 @@ fn data(health: &Health) -> [Check; 10] {
                 "cannot tell if a mirror is possible, because not every disk is identified",
             ),
         health.check(Subject::Metadata, "no replica mismatches or journal errors detected"),
+        health.check(Subject::Tasks, "no background task keeps failing or is stuck"),
         health.check(Subject::Encryption, "either on or off on all nodes"),
         health.check(Subject::DiskDays, left).warn_if(is_filling, room::MORE_ROOM),
     ]

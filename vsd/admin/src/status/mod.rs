@@ -6,6 +6,7 @@ pub mod disk_copies;
 mod event_sentence;
 pub(crate) mod events;
 mod mismatched_videos;
+mod node_problems;
 pub mod problems;
 mod publish;
 pub(crate) mod redundancy_issues;

@@ -3,7 +3,12 @@
 use std::{cmp::Reverse, collections::BTreeMap, time::Duration};
 
 use futures::future::try_join;
-use vs_core::{error::Failure, id::AssetId, limit::PAGE_ITEMS_MAX, state::NodeState};
+use vs_core::{
+    error::Failure,
+    id::{AssetId, NodeId},
+    limit::PAGE_ITEMS_MAX,
+    state::NodeState,
+};
 use vs_wire::v1::{self, ShrinkState, VideoStatus};
 use vsd_base::{boxed, rpc::to_wall_ms, system::wall_ms};
 use vsd_cluster::tier;
@@ -25,6 +30,7 @@ use super::{
     backup_problems, backup_schedule,
     disk_copies::{self, DiskSurvival},
     mismatched_videos::MismatchedVideos,
+    node_problems,
     problems::{self, Problem},
     redundancy_issues::{DAMAGED_TITLES_MAX, RedundancyIssues},
     room, survival,
@@ -155,7 +161,14 @@ impl AdminService {
             self.meta.layouts().current(view)?.map_or(0, |layout| layout.nodes.len());
         let dirs = view.all_dirs()?;
 
-        let mut problems = problems::of_nodes(cluster, &members);
+        // A node with another history looks down, but the usual advice to remove it would lose its videos.
+        let forked = node_problems::forked(&members);
+        let mut in_raft = members.clone();
+        in_raft.retain(|node| !forked.contains(&NodeId(node.id)));
+
+        let mut problems = Vec::from_iter(forked.into_iter().map(node_problems::of_fork));
+        problems.extend(problems::of_nodes(cluster, &in_raft));
+        problems.extend(in_raft.iter().flat_map(|node| node_problems::of_report(node)));
         problems.extend(members.iter().flat_map(|node| problems::of_disks(node, &dirs)));
         problems.extend(problems::of_layout(placed_nodes, &members));
         problems.extend(problems::of_metadata(&members));
