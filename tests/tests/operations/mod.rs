@@ -15,4 +15,5 @@ mod prometheus;
 mod readme;
 mod serve;
 mod soak;
+mod tasks;
 mod traces;

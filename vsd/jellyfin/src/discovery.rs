@@ -10,7 +10,12 @@ use std::{
 use serde::Serialize;
 use tokio::net::UdpSocket;
 use vs_client::cli::addresses::is_private;
-use vsd_base::{boxed, config::Config, web_address::WebAddress};
+use vsd_base::{
+    boxed,
+    config::Config,
+    supervisor::{TaskEnd, idle},
+    web_address::WebAddress,
+};
 use vsd_meta::Meta;
 
 use crate::{
@@ -33,8 +38,8 @@ struct Answer {
 
 /// Answers for ever, if this node has a port for apps.
 #[boxed]
-pub async fn keep_answering(config: Arc<Config>, meta: Meta) {
-    let Some(port) = config.jellyfin_port() else { return };
+pub async fn keep_answering(config: Arc<Config>, meta: Meta) -> TaskEnd {
+    let Some(port) = config.jellyfin_port() else { return TaskEnd::Disabled };
 
     // A socket with the address of an interface gets no broadcasts.
     let ip = if port.ip().is_loopback() { port.ip() } else { Ipv4Addr::UNSPECIFIED.into() };
@@ -42,13 +47,13 @@ pub async fn keep_answering(config: Arc<Config>, meta: Meta) {
         Ok(socket) => socket,
         Err(error) => {
             tracing::warn!(%error, "cannot listen on UDP port {PORT}; enter the server address in each app manually");
-            return;
+            return TaskEnd::Disabled;
         }
     };
 
     let web_address = WebAddress::new(&config);
     loop {
-        if let Err(error) = answer_next(&socket, &web_address, &meta).await {
+        if let Err(error) = idle(answer_next(&socket, &web_address, &meta)).await {
             tracing::debug!(%error, "cannot reply to a discovery request");
         }
         tokio::time::sleep(ANSWER_PAUSE).await;

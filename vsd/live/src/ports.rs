@@ -21,6 +21,7 @@ use vs_core::{
 };
 
 use crate::{hub::Hub, rtmp, webrtc::port::UdpPort};
+use vsd_base::supervisor::idle;
 
 /// The usual port, and those for further nodes on one machine.
 const RTMP_PORTS: Range<u16> = 1935..1951;
@@ -62,10 +63,13 @@ impl Ports {
             Ok((listener.local_addr()?.port(), TcpListener::from_std(listener)?))
         };
 
+        // The port of a server that has failed is opened again.
+        self.rtmp.take_if(|(_, server)| server.is_finished());
         if self.rtmp.is_none() {
             let (port, listener) =
                 bind(hub, "live.rtmp_port", hub.config.live.rtmp_port, RTMP_PORTS, listen)?;
-            let server = tokio::spawn(rtmp::serve(hub.clone(), listener, rtmp::KEY_TIMEOUT));
+            let serving = idle(rtmp::serve(hub.clone(), listener, rtmp::KEY_TIMEOUT));
+            let server = tokio::spawn(hub.meta.supervisor().once("rtmp", serving));
             self.rtmp = Some((port, AbortOnDropHandle::new(server)));
         }
         Ok(())
@@ -76,7 +80,10 @@ impl Ports {
             let usual = [hub.config.node.listen.port()];
             let port =
                 bind(hub, "live.webrtc_port", hub.config.live.webrtc_port, usual, UdpPort::bind)?;
-            self.webrtc = Some((port.clone(), AbortOnDropHandle::new(tokio::spawn(port.serve()))));
+            let served = port.clone();
+            let server =
+                hub.meta.supervisor().restarting("webrtc", move || idle(served.clone().serve()));
+            self.webrtc = Some((port, AbortOnDropHandle::new(tokio::spawn(server))));
         }
         Ok(())
     }

@@ -23,7 +23,7 @@ use vs_core::{
     manifest::TrackKind,
     sync::lock,
 };
-use vsd_base::poll::BEAT;
+use vsd_base::{poll::BEAT, supervisor::idle};
 use vsd_core_catalog::search::{document::Document, query::Field};
 use vsd_core_state::meta::table::{
     AssetRecord,
@@ -93,7 +93,7 @@ impl Indexer {
             // A build that fails near its end must not keep the machine busy with starting over.
             if let Err(failure) = round {
                 tracing::warn!(%failure, "cannot update the search index; will retry");
-                sleep((2 * began.elapsed()).clamp(IDLE_INTERVAL, FAILURE_PAUSE_MAX)).await;
+                idle(sleep((2 * began.elapsed()).clamp(IDLE_INTERVAL, FAILURE_PAUSE_MAX))).await;
             }
             self.meta.poller().sleep(ROUND_PAUSE).await;
             self.wait_for_work(seen.unwrap_or(0), began, chat_pause).await;

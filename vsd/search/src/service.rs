@@ -8,7 +8,7 @@ use std::{
     time::Instant,
 };
 
-use tokio::{sync::Semaphore, task::JoinSet};
+use tokio::sync::Semaphore;
 use vs_core::{
     error::{ErrorCode, Failure},
     sync::lock,
@@ -19,6 +19,7 @@ use vsd_base::{
     call::Call,
     config::Config,
     metrics::{Histogram, Metrics, Value},
+    supervisor::TaskEnd,
 };
 use vsd_core_engine::storage::cipher::StorageKey;
 use vsd_core_state::meta::{EventsCommand, table::Role};
@@ -103,24 +104,24 @@ impl SearchService {
         })
     }
 
-    /// Keeps the index, the fingerprints and the vectors current, for ever.
+    /// Keeps the index current, for ever.
     #[boxed]
-    pub async fn run(self: Arc<Self>) {
-        // Each blocks its task at times, so they must not share one.
-        let mut tasks = JoinSet::new();
+    pub async fn keep_indexing(self: Arc<Self>) -> TaskEnd {
+        let Some(indexer) = &self.indexer else { return TaskEnd::Disabled };
+        indexer.run().await;
+        TaskEnd::Unexpected
+    }
 
-        let indexing = self.clone();
-        tasks.spawn(async move {
-            if let Some(indexer) = &indexing.indexer {
-                indexer.run().await;
-            }
-        });
+    /// Makes the fingerprints and the vectors of new videos, for ever.
+    #[boxed]
+    pub async fn keep_sampling(self: Arc<Self>) {
+        self.frames.keep_sampling().await;
+    }
 
-        let sampling = self.clone();
-        tasks.spawn(async move { sampling.frames.keep_sampling().await });
-        tasks.spawn(async move { self.frames.keep_tidying().await });
-
-        tasks.join_all().await;
+    /// Deletes the fingerprints and the vectors of purged videos, for ever.
+    #[boxed]
+    pub async fn keep_tidying(self: Arc<Self>) {
+        self.frames.keep_tidying().await;
     }
 
     /// Whether [`Self::find`] can search what is seen.

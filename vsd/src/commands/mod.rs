@@ -23,5 +23,6 @@ pub(crate) mod serve;
 mod services;
 pub(crate) mod snapshot;
 pub(crate) mod stopped_node;
+mod tasks;
 mod tier_snapshot;
 mod timing;

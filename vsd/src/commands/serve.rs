@@ -3,6 +3,7 @@
 
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 
+use futures::FutureExt;
 use tokio::{
     net::TcpListener,
     sync::{Notify, watch},
@@ -15,14 +16,11 @@ use vs_client::{
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
 use vsd_access::{logins::Logins, switch};
-use vsd_admin::erasure;
-use vsd_admin::{
-    backup::placement::keep_judging_backups, doctor::failed_checks, node::Node,
-    service::FailedChecks, upgrade::timer::UpgradeTimer,
-};
+use vsd_admin::{node::Node, service::FailedChecks, upgrade::timer::UpgradeTimer};
 use vsd_base::{
     config::{Config, RememberedAddresses, node_spec},
     logging::init_logging,
+    supervisor::{Supervisor, TaskEnd, idle},
     system::{exit_for_signal, extend_start_timeout, raise_fd_limit, sd_notify, stop_signal},
 };
 use vsd_cluster::{
@@ -59,11 +57,6 @@ use vsd_core_state::{
     meta::{Command, table::Role},
     timing::Timing,
 };
-use vsd_events::{
-    alarms,
-    sinks::{notify::ProblemList, supervisor},
-};
-use vsd_jellyfin::discovery;
 use vsd_library::{
     encode::EncodeTasks,
     upload::sessions::{Uploader, UploaderOptions},
@@ -83,9 +76,7 @@ use vsd_store::{
         service::MaintenanceService,
         worker::{MaintenanceWorker, maintenance_config},
     },
-    storage::{
-        disk::RealDisk, key_file::load_keys, reserve::MetaReserve, sorting, store::ChunkStore,
-    },
+    storage::{disk::RealDisk, key_file::load_keys, reserve::MetaReserve, store::ChunkStore},
 };
 
 use super::{
@@ -94,6 +85,7 @@ use super::{
     node_info::{Reporters, local_node_info},
     routers::{NodeCounters, routers},
     services::{Parts, start_services},
+    tasks::spawn_background,
     timing::{heartbeat_interval, timing_from_environment},
 };
 use crate::port::{
@@ -194,7 +186,9 @@ async fn run_node(
     let (closing, closed) = watch::channel(false);
     let gate = Arc::new(Gate::new(config, meta.clone(), logins));
     let serving = listeners.into_iter().map(|(port, listener)| {
-        listen::serve(listener, port, gate.clone(), wait_until_closed(closed.clone()))
+        let serving =
+            listen::serve(listener, port, gate.clone(), wait_until_closed(closed.clone()));
+        meta.supervisor().vital("port", idle(serving).map(|()| TaskEnd::Finished))
     });
     let server = tokio::spawn(futures::future::join_all(serving));
 
@@ -228,7 +222,11 @@ async fn run_node(
         }
     };
 
-    let reserve_task = tokio::spawn(async move { reserve.run().await });
+    let keep_reserve = move || {
+        let reserve = reserve.clone();
+        async move { reserve.run().await }
+    };
+    let reserve_task = tokio::spawn(meta.supervisor().restarting("reserve", keep_reserve));
     starting.abort();
     sd_notify("READY=1");
     tracing::info!(
@@ -400,7 +398,7 @@ impl RunningNode {
         let routers =
             routers(&config, node.clone(), gate.logins.clone(), upgrade, counters, faults)?;
 
-        let fault_reporter = FaultReporter::start(disk_manager);
+        let fault_reporter = FaultReporter::start(disk_manager, meta.supervisor());
         let running = Self {
             store,
             maintenance,
@@ -496,48 +494,6 @@ async fn start_disks(
         registration: registration.into(),
         store,
     })
-}
-
-/// Starts the tasks that need no orderly stop.
-fn spawn_background(
-    config: &Arc<Config>,
-    node: &Node,
-    upgrade: Arc<UpgradeTimer>,
-) -> Vec<AbortOnDropHandle<()>> {
-    let meta = node.meta.clone();
-    let (problems, problem_lists) = watch::channel(ProblemList::default());
-    let tasks = [
-        tokio::spawn(switch::keep_following(config.clone(), meta.clone())),
-        tokio::spawn(upgrade.run()),
-        tokio::spawn(erasure::keep_erasing(node.clone(), config.node.data_dir.clone())),
-        tokio::spawn(failed_checks::keep_checking(config.clone(), node.clone())),
-        tokio::spawn(node.admin.disks.clone().keep_counting()),
-        tokio::spawn(node.admin.disks.clone().keep_reconciling()),
-        tokio::spawn(node.admin.disks.clone().keep_searching_damage()),
-        tokio::spawn(node.admin.disk_manager.clone().keep_watching()),
-        tokio::spawn(node.admin.given_up.clone().keep_counting()),
-        tokio::spawn(node.admin.clone().keep_comparing_replicas()),
-        tokio::spawn(discovery::keep_answering(config.clone(), meta.clone())),
-        tokio::spawn(node.search.clone().run()),
-        tokio::spawn(node.live.clone().run()),
-        tokio::spawn(alarms::keep_watching(meta.clone(), node.admin.repair.repairer.clone())),
-        tokio::spawn(node.admin.clone().keep_publishing_problems(problems)),
-        tokio::spawn(supervisor::keep_delivering(meta.clone(), problem_lists)),
-        tokio::spawn(supervisor::keep_sealing_keys(meta.clone())),
-        tokio::spawn(node.tiers.clone().keep_applying_policy()),
-        tokio::spawn(node.tiers.clone().keep_snapshots()),
-        tokio::spawn(node.tiers.clone().keep_checking_versions()),
-        tokio::spawn(node.backups.clone().keep_backing_up(config.clone())),
-        tokio::spawn(keep_judging_backups(meta.clone())),
-        tokio::spawn(node.reader.tiers.clone().keep_cache_current()),
-        tokio::spawn(sorting::keep_sorting(node.store.clone(), meta.timing().disk_sorting)),
-        // This builds the catalog before somebody waits for it.
-        tokio::spawn(async move { drop(meta.catalog().await) }),
-        tokio::spawn(node.library.positions.clone().run()),
-        tokio::spawn(node.library.usage.clone().run()),
-        tokio::spawn(node.thumbnails.clone().run()),
-    ];
-    tasks.map(AbortOnDropHandle::new).into()
 }
 
 async fn become_member(config: &Config, data: &mut DataDir, meta: &Meta) -> Result<(), Failure> {
@@ -673,10 +629,13 @@ struct FaultReporter {
 }
 
 impl FaultReporter {
-    fn start(disks: Arc<DiskManager>) -> Self {
+    fn start(disks: Arc<DiskManager>, supervisor: &Supervisor) -> Self {
         let (send_last_report, last_report) = watch::channel(false);
         let restart_needed = Arc::new(Notify::new());
-        let reporting = report_failed_fsyncs(disks, last_report, restart_needed.clone());
+        let notify = restart_needed.clone();
+        let reporting = supervisor.restarting("fault-reports", move || {
+            report_failed_fsyncs(disks.clone(), last_report.clone(), notify.clone())
+        });
         Self { task: tokio::spawn(reporting), send_last_report, restart_needed }
     }
 
@@ -693,7 +652,7 @@ async fn report_failed_fsyncs(
     disks: Arc<DiskManager>,
     mut last_report: watch::Receiver<bool>,
     restart_needed: Arc<Notify>,
-) {
+) -> TaskEnd {
     let mut is_last = false;
     while !is_last {
         is_last =
@@ -712,12 +671,16 @@ async fn report_failed_fsyncs(
             }
         }
     }
+    TaskEnd::Finished
 }
 
 /// Why the process has to be started again, once it has.
 async fn wait_for_fatal_error(meta: &Meta, restart_needed: &Notify) -> Failure {
     let stopped = async {
         loop {
+            if let Err(failure) = meta.supervisor().check_vital_tasks() {
+                return failure;
+            }
             if let Err(failure) = check_raft_runs(meta) {
                 return failure
                     .hint("acknowledged changes are safe: fix the cause and start vsd again");

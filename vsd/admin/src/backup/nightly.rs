@@ -15,7 +15,7 @@ use vs_core::{
     token::{Secret, Token},
 };
 use vs_wire::v1;
-use vsd_base::{boxed, config::Config, system::wall_ms};
+use vsd_base::{boxed, config::Config, supervisor::TaskEnd, system::wall_ms};
 use vsd_cluster::tier::service::TierService;
 use vsd_core_state::meta::{
     AccessCommand, TierCommand,
@@ -76,7 +76,9 @@ impl BackupScheduler {
             for target in targets.iter().filter(|target| self.duty_for(target).is_some()) {
                 tasks.entry(target.name.clone()).or_insert_with(|| {
                     let task = self.clone().serve(target.name.clone(), config.clone());
-                    AbortOnDropHandle::new(tokio::spawn(task))
+                    AbortOnDropHandle::new(tokio::spawn(
+                        self.meta.supervisor().once("backup", task),
+                    ))
                 });
             }
 
@@ -122,7 +124,7 @@ impl BackupScheduler {
 
     /// Makes the backups of one target, for as long as this node is on duty for it.
     #[boxed]
-    async fn serve(self, name: String, config: Arc<Config>) {
+    async fn serve(self, name: String, config: Arc<Config>) -> TaskEnd {
         let mut damage = DamageWatch::default();
         let mut known = None;
         while let Some(duty) = self.duty(&name) {
@@ -136,6 +138,7 @@ impl BackupScheduler {
             }
             self.meta.poller().sleep(self.meta.timing().migration_scan).await;
         }
+        TaskEnd::Finished
     }
 
     async fn pause_after(&self, failure: &Failure) {

@@ -18,7 +18,11 @@ use std::{
 };
 
 use command_fds::{CommandFdExt, FdMapping};
-use nix::sys::memfd::{MFdFlags, memfd_create};
+use nix::{
+    sys::memfd::{MFdFlags, memfd_create},
+    time::ClockId,
+    unistd::Pid,
+};
 use tokio::process::Command;
 use vs_client::{
     cli::supervised::{SUPERVISOR_VARIABLE, decode_failure, decode_reading},
@@ -28,9 +32,10 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::VideoId,
     token::Token,
+    unit::millis,
 };
 use vs_wire::{hash_from_wire, v1};
-use vsd_base::config::Config;
+use vsd_base::{config::Config, supervisor::with_progress};
 use vsd_cluster::tier::service::TierService;
 use vsd_core_state::meta::table::{backup_targets::BackupSchedule, tiers::BucketAccess};
 
@@ -42,6 +47,8 @@ const PROGRAM: &str = "vsctl";
 pub(crate) const HOME_FOLDER: &str = "nightly-backup";
 /// The first descriptor after the three standard ones.
 const FIRST_SECRET_FD: RawFd = 3;
+/// A child that has used so much more processor time has made progress.
+const WORK_UNIT_MS: u64 = 100;
 
 /// A flag of the child, and the content of the file that it names.
 type SecretFile = (&'static str, String);
@@ -120,7 +127,9 @@ async fn run_child(
     let mut child = command.kill_on_drop(true).spawn().map_err(|error| not_started(&error))?;
     // The child ends when this is closed, and waiting for it would do that.
     let _input = child.stdin.take();
-    let output = child.wait_with_output().await.map_err(|error| not_started(&error))?;
+    let pid = child.id();
+    let output = with_progress(child.wait_with_output(), || work_done_by(pid)).await;
+    let output = output.map_err(|error| not_started(&error))?;
     if output.status.success() {
         return Ok(output.stdout);
     }
@@ -131,6 +140,14 @@ async fn run_child(
         Failure::new(ErrorCode::Partial, format!("{PROGRAM} failed with {}", output.status))
             .hint(format!("see its output in the log of {}", tiers.meta.node()))
     }))
+}
+
+/// Returns a number that grows while a process works. A backup hashes all that it copies, so it needs processor time even
+/// on a slow line, while one that hangs needs almost none.
+fn work_done_by(pid: Option<u32>) -> u64 {
+    let pid = pid.and_then(|pid| pid.try_into().ok()).map(Pid::from_raw);
+    let used = pid.and_then(|pid| ClockId::pid_cpu_clock_id(pid).and_then(ClockId::now).ok());
+    used.map_or(0, |used| millis(used.into()) / WORK_UNIT_MS)
 }
 
 /// Tells the child how to reach a bucket. Returns what it has to get as a file.

@@ -9,7 +9,7 @@ use tokio::{
     time::{sleep, timeout},
 };
 use vs_core::backoff::Backoff;
-use vsd_base::{boxed, call::Call, config::Config};
+use vsd_base::{boxed, call::Call, config::Config, supervisor::idle};
 
 use super::{check::Check, disk_checks, node_checks};
 use crate::node::Node;
@@ -56,7 +56,7 @@ pub async fn keep_checking(config: Arc<Config>, node: Node) {
     let mut delay = FIRST_DELAY;
     let mut failed_runs = 0;
     loop {
-        sleep(delay).await;
+        idle(sleep(delay)).await;
         run(&config, &node, &Call::default(), false).await;
         let has_failed = !node.admin.failed_checks.names().is_empty();
         delay = if has_failed { RETRY.nth(failed_runs) } else { INTERVAL };

@@ -22,7 +22,9 @@ use vs_core::{
     version::COMMAND_VERSION,
 };
 use vs_wire::v1;
-use vsd_base::{boxed, call::Call, config::Config, files::write_atomically, system::wall_ms};
+use vsd_base::{
+    boxed, call::Call, config::Config, files::write_atomically, supervisor::idle, system::wall_ms,
+};
 use vsd_core_state::meta::{Command, UpgradeStep};
 use vsd_meta::Meta;
 
@@ -118,7 +120,7 @@ impl UpgradeTimer {
             if let Err(error) = block_in_place(|| snapshot::remove_expired(&self.data_dir)) {
                 tracing::warn!(%error, "cannot remove the snapshot from before the upgrade");
             }
-            sleep(EXPIRY_INTERVAL).await;
+            idle(sleep(EXPIRY_INTERVAL)).await;
         }
     }
 

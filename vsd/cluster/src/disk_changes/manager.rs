@@ -26,6 +26,7 @@ use vs_wire::v1::{self, DiskState};
 use vsd_base::{
     boxed,
     config::{Config, DiskRecord},
+    supervisor::idle,
 };
 use vsd_core_cluster::journal::{format::JournalOwner, reader::ScanDepth};
 use vsd_core_engine::storage::cipher::KeyRing;
@@ -163,7 +164,8 @@ impl DiskManager {
             if !dirs.unusable().is_empty() || dirs.iter().any(|dir| dir.is_gone()) {
                 let seen = spawn_blocking(move || look(&dirs)).await.unwrap_or_default();
                 let has_news = seen.iter().any(|(path, now)| tried.get(path) != Some(now));
-                if !has_news || self.take_in_disks().await {
+                // Opening a large disk after a crash can take very long.
+                if !has_news || idle(self.take_in_disks()).await {
                     tried = seen;
                 }
             } else {

@@ -70,21 +70,28 @@ impl GarbageCollector {
     ) -> Self {
         let counters = Arc::<GcCounters>::default();
         let stop = CancellationToken::new();
-        let task = GcTask {
-            watch: store.watch_assets(),
-            planner: GcPlanner::new(Duration::ZERO),
-            candidates: GcCandidates::default(),
-            meta,
-            store,
-            given_up,
-            node,
-            began: Instant::now(),
-            counters: Arc::clone(&counters),
-            decided_by: 0,
-            sum: GcStats::default(),
-            stop: stop.clone(),
+
+        let supervisor = meta.supervisor().clone();
+        let shared_counters = Arc::clone(&counters);
+        let stopped = stop.clone();
+        let start = move || {
+            let task = GcTask {
+                watch: store.watch_assets(),
+                planner: GcPlanner::new(Duration::ZERO),
+                candidates: GcCandidates::default(),
+                meta: meta.clone(),
+                store: store.clone(),
+                given_up: given_up.clone(),
+                node,
+                began: Instant::now(),
+                counters: shared_counters.clone(),
+                decided_by: 0,
+                sum: GcStats::default(),
+                stop: stopped.clone(),
+            };
+            task.run()
         };
-        tokio::spawn(stop.clone().run_until_cancelled_owned(task.run()));
+        tokio::spawn(stop.clone().run_until_cancelled_owned(supervisor.restarting("gc", start)));
         Self { counters, stop }
     }
 

@@ -19,7 +19,7 @@ use vs_core::{
     state::ReplicaState,
     sync::lock,
 };
-use vsd_base::system::wall_ms;
+use vsd_base::{supervisor, system::wall_ms};
 use vsd_core_cluster::{
     cluster::{
         ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, PutOptions, RepairEvent,
@@ -53,7 +53,7 @@ const WARNING_INTERVAL: Duration = Duration::from_secs(600);
 /// that the chunks which each sends are counted apart.
 #[derive(Debug)]
 pub struct DaemonHost {
-    meta: Meta,
+    pub meta: Meta,
     store: Arc<ChunkStore>,
     pub buckets: Arc<Buckets>,
     chunks: ChunkClient,
@@ -169,7 +169,7 @@ impl NodeHost for DaemonHost {
     }
 
     async fn sleep(&self, wait: Duration) {
-        tokio::time::sleep(wait).await;
+        supervisor::idle(tokio::time::sleep(wait)).await;
     }
 
     async fn idle(&self, wait: Duration) {

@@ -4,6 +4,7 @@
 use std::{
     io,
     path::{Path, PathBuf},
+    sync::Arc,
     time::Duration,
 };
 
@@ -37,6 +38,13 @@ pub struct MarkerFile {
     name: String,
     data_dir: PathBuf,
     listen: String,
+}
+
+/// The parts of a marker that change while its node runs.
+#[derive(Clone, PartialEq, Eq)]
+struct Written {
+    members: Vec<String>,
+    has_tls: bool,
 }
 
 impl MarkerFile {
@@ -125,28 +133,36 @@ impl MarkerFile {
 
     /// Writes the marker, and again whenever the other nodes change or the cluster gets TLS.
     pub fn keep_updated(self, cluster: ClusterId, meta: Meta) {
-        let poller = meta.poller().clone();
         let mut written = None;
-        let mut update = move || {
-            if let Ok(nodes) = meta.stale().state.view().all_nodes() {
-                let others =
-                    nodes.into_iter().filter(|node| !node.removed && node.id != meta.node());
-                let members: Vec<_> = others.map(|node| node.spec.addr).collect();
-                let now = (members.clone(), meta.tls().authority());
-                if written.as_ref() != Some(&now) {
-                    written = Some(now);
-                    tokio::task::block_in_place(|| self.write(cluster, meta.node(), members));
-                }
-            }
-        };
+        self.update(cluster, &meta, &mut written);
 
-        update();
-        tokio::spawn(async move {
-            loop {
-                poller.next_poll(UPDATE_INTERVAL).await;
-                update();
-            }
-        });
+        let supervisor = meta.supervisor().clone();
+        let marker = Arc::new(self);
+        let start = move || marker.clone().update_for_ever(cluster, meta.clone(), written.clone());
+        tokio::spawn(supervisor.restarting("marker", start));
+    }
+
+    async fn update_for_ever(
+        self: Arc<Self>,
+        cluster: ClusterId,
+        meta: Meta,
+        mut written: Option<Written>,
+    ) {
+        loop {
+            meta.poller().next_poll(UPDATE_INTERVAL).await;
+            self.update(cluster, &meta, &mut written);
+        }
+    }
+
+    fn update(&self, cluster: ClusterId, meta: &Meta, written: &mut Option<Written>) {
+        let Ok(nodes) = meta.stale().state.view().all_nodes() else { return };
+        let others = nodes.into_iter().filter(|node| !node.removed && node.id != meta.node());
+        let members: Vec<_> = others.map(|node| node.spec.addr).collect();
+
+        let now = Written { members: members.clone(), has_tls: meta.tls().authority().is_some() };
+        if written.replace(now.clone()) != Some(now) {
+            tokio::task::block_in_place(|| self.write(cluster, meta.node(), members));
+        }
     }
 
     /// For an empty data directory: refuses it if a library was there. `is_given_up` overrules

@@ -19,7 +19,7 @@ use tokio::{task::JoinHandle, time::timeout};
 use tokio_util::sync::CancellationToken;
 use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
-use vsd_base::{config::Config, metrics::Metrics, poll::BEAT};
+use vsd_base::{config::Config, metrics::Metrics, poll::BEAT, supervisor::TaskEnd};
 use vsd_core_cluster::journal::{
     format::{JournalOwner, NodeContext},
     writer::{JournalSource, is_disk_full},
@@ -68,6 +68,7 @@ impl JournalKeeper {
     ) -> Self {
         let stop = CancellationToken::new();
         let stopped = stop.clone();
+        let supervisor = meta.supervisor().clone();
         let task = KeeperTask {
             config: config.clone(),
             meta,
@@ -82,7 +83,8 @@ impl JournalKeeper {
             written_at: None,
             is_ended: false,
         };
-        let task = tokio::spawn(async move { task.run(&stopped).await });
+        let task =
+            tokio::spawn(supervisor.vital("journal", async move { task.run(&stopped).await }));
         Self { stop, task }
     }
 
@@ -115,7 +117,7 @@ struct KeeperTask {
 }
 
 impl KeeperTask {
-    async fn run(mut self, stop: &CancellationToken) {
+    async fn run(mut self, stop: &CancellationToken) -> TaskEnd {
         let mut applied = self.meta.watch_applied();
         let mut demand = self.meta.journal_barrier().demand.subscribe();
         let mut read_backs = self.meta.journal_barrier().read_back_requests.subscribe();
@@ -147,7 +149,7 @@ impl KeeperTask {
             }
             self.meta.journal_barrier().progress.send_replace(self.progress.clone());
             if is_last {
-                return;
+                return TaskEnd::Finished;
             }
 
             // A node without a journal does not wake for each entry, unless it is the only voter.
@@ -210,7 +212,7 @@ impl KeeperTask {
 
     /// Writes whatever is due. `demanded` is the index up to which all entries are needed.
     async fn round(&mut self, demanded: u64) -> Result<(), Failure> {
-        self.meta.check_not_rolled_back()?;
+        self.meta.check_journal_may_change()?;
 
         // In this order, a node that gets the vote in between is not taken for one without a journal.
         let is_only_voter = self.meta.is_only_voter();
@@ -251,7 +253,7 @@ impl KeeperTask {
 
     /// Rewrites the journal in every directory that has one, so that it begins at this log index or later.
     async fn erase_before(&mut self, index: u64) -> Result<(), Failure> {
-        self.meta.check_not_rolled_back()?;
+        self.meta.check_journal_may_change()?;
         let source = Arc::new(self.meta.committed()?);
 
         let mut failure = None;

@@ -4,8 +4,9 @@
 
 use std::{sync::Arc, time::Duration};
 
+use futures::FutureExt;
 use tokio::{
-    sync::{mpsc, oneshot},
+    sync::{Mutex, mpsc, oneshot},
     task::JoinHandle,
     time::timeout,
 };
@@ -38,29 +39,40 @@ pub fn spawn_repairer(
     serving: impl Future<Output = ()> + Send + 'static,
     stop: CancellationToken,
 ) -> (RepairerHandle, JoinHandle<()>) {
+    let supervisor = host.meta.supervisor().clone();
     let repairer = Arc::new(Repairer::new(host));
-    let (actions, mut pending) = mpsc::channel::<PendingAction>(ACTIONS_QUEUED_MAX);
+    let (actions, pending) = mpsc::channel(ACTIONS_QUEUED_MAX);
     let handle = RepairerHandle { repairer: Arc::clone(&repairer), actions };
 
+    let pending = Arc::new(Mutex::new(pending));
+    let repairs =
+        supervisor.restarting("repair", move || repair(repairer.clone(), pending.clone()));
     let work = async move {
-        let apply_actions = async {
-            while let Some((action, reply)) = pending.recv().await {
-                // A caller that has gone needs no reply.
-                let _ = reply.send(repairer.apply_action(action).await);
-            }
-        };
-
-        // A pass reads all assets without a pause, and must not hold up the calls of clients.
-        let mut running = Box::pin(async {
-            serving.await;
-            repairer.run().await
-        });
-        let running = std::future::poll_fn(|context| {
-            tokio::task::block_in_place(|| running.as_mut().poll(context))
-        });
-        stop.run_until_cancelled(async { tokio::join!(running, apply_actions) }).await;
+        serving.await;
+        repairs.await;
     };
-    (handle, tokio::spawn(work))
+    (handle, tokio::spawn(stop.run_until_cancelled_owned(work).map(drop)))
+}
+
+/// Repairs, and applies the operator's actions, for ever.
+async fn repair(
+    repairer: Arc<Repairer<DaemonHost>>,
+    pending: Arc<Mutex<mpsc::Receiver<PendingAction>>>,
+) {
+    let apply_actions = async {
+        let mut pending = pending.lock().await;
+        while let Some((action, reply)) = pending.recv().await {
+            // A caller that has gone needs no reply.
+            let _ = reply.send(repairer.apply_action(action).await);
+        }
+    };
+
+    // A pass reads all assets without a pause, and must not hold up the calls of clients.
+    let mut running = Box::pin(repairer.run());
+    let running = std::future::poll_fn(|context| {
+        tokio::task::block_in_place(|| running.as_mut().poll(context))
+    });
+    tokio::join!(running, apply_actions);
 }
 
 impl RepairerHandle {

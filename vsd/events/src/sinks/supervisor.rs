@@ -9,6 +9,7 @@ use vs_core::error::Failure;
 use vsd_base::{
     boxed,
     poll::{BEAT, next_poll},
+    supervisor::{TaskEnd, idle},
 };
 use vsd_meta::Meta;
 
@@ -58,12 +59,17 @@ fn reconcile(
         running.entry(sink.spec.name.clone()).or_insert_with(|| {
             let revision = sink.revision;
             let stop = CancellationToken::new();
+
+            // A sink that cannot deliver reports that itself, however long it waits.
             let task = if sink.spec.notifier.is_some() {
                 let notifying = notify::task::run(meta.clone(), sink, problems.clone());
-                tokio::spawn(stop.clone().run_until_cancelled_owned(notifying).map(drop))
+                let notifying = stop.clone().run_until_cancelled_owned(notifying);
+                meta.supervisor().once("notifier", idle(notifying).map(|_| TaskEnd::Finished))
             } else {
-                tokio::spawn(delivery::run(meta.clone(), sink, stop.clone()))
+                let delivering = delivery::run(meta.clone(), sink, stop.clone());
+                meta.supervisor().once("sink", idle(delivering).map(|()| TaskEnd::Finished))
             };
+            let task = tokio::spawn(task);
             RunningSink { revision, stop, task: AbortOnDropHandle::new(task) }
         });
     }

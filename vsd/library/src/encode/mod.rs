@@ -46,17 +46,26 @@ impl EncodeTasks {
     pub fn start(tools: WorkerTools, encoder_host: Arc<NodeEncoderHost>, config: &Config) -> Self {
         let running = Self::default();
 
-        running.spawn(index_fragments(tools.host.clone()));
-        if config.node.roles.contains(&Role::Worker) {
-            if !config.speech.model.as_os_str().is_empty() {
-                let host = tools.host.clone();
-                running.spawn(async move { keep_planning(&*host, Planned::Transcripts).await });
-            }
-            let scrub_rate = config.storage.paced_scrub_rate().0;
-            running.spawn(check_tracks(tools.clone(), encoder_host.clone(), scrub_rate));
-            running.spawn(make_pieces(tools.host.clone(), encoder_host));
-            running.spawn(work(tools, Whisper::new(config), Tesseract::new(&config.media)));
+        running.spawn("fragment-index", &tools, |tools| index_fragments(tools.host));
+        if !config.node.roles.contains(&Role::Worker) {
+            return running;
         }
+
+        if !config.speech.model.as_os_str().is_empty() {
+            running.spawn("transcripts", &tools, |tools| plan_transcripts(tools.host));
+        }
+
+        let scrub_rate = config.storage.paced_scrub_rate().0;
+        let encoders = encoder_host.clone();
+        running.spawn("track-checks", &tools, move |tools| {
+            check_tracks(tools, encoders.clone(), scrub_rate)
+        });
+        running.spawn("pieces", &tools, move |tools| make_pieces(tools.host, encoder_host.clone()));
+
+        let config = config.clone();
+        running.spawn("encoding", &tools, move |tools| {
+            work(tools, Whisper::new(&config), Tesseract::new(&config.media))
+        });
         running
     }
 
@@ -68,9 +77,22 @@ impl EncodeTasks {
         self.tasks.wait().await;
     }
 
-    fn spawn(&self, work: impl Future<Output = ()> + Send + 'static) {
-        self.tasks.spawn(self.stop.clone().run_until_cancelled_owned(Box::pin(work)));
+    fn spawn<F>(
+        &self,
+        name: &'static str,
+        tools: &WorkerTools,
+        work: impl Fn(WorkerTools) -> F + Send + 'static,
+    ) where
+        F: Future<Output = ()> + Send + 'static,
+    {
+        let own_tools = tools.clone();
+        let task = tools.host.meta.supervisor().restarting(name, move || work(own_tools.clone()));
+        self.tasks.spawn(self.stop.clone().run_until_cancelled_owned(task));
     }
+}
+
+async fn plan_transcripts(host: Arc<DaemonHost>) {
+    Box::pin(keep_planning(&*host, Planned::Transcripts)).await;
 }
 
 async fn index_fragments(host: Arc<DaemonHost>) {

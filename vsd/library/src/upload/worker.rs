@@ -7,7 +7,11 @@ use std::{
 
 use vs_client::span::Span;
 use vs_core::{error::Failure, id::UploadId, sync::lock};
-use vsd_base::{boxed, writer_stall};
+use vsd_base::{
+    boxed,
+    supervisor::{TaskEnd, idle},
+    writer_stall,
+};
 use vsd_core_cluster::cluster::NodeHost;
 use vsd_core_media::upload::{
     lease,
@@ -40,27 +44,28 @@ impl Uploader {
             scanned => scanned?,
         }
 
+        let supervisor = uploader.meta().supervisor();
         let scanner = uploader.clone();
-        uploader.inner.tasks.spawn(async move {
-            loop {
-                tokio::select! {
-                    () = tokio::time::sleep(scanner.inner.meta.timing().spool_scan) => {}
-                    () = writer_stall::scan_due() => {}
-                    () = scanner.cancelled() => return,
-                }
-                if let Err(failure) = scanner.scan_spool().await {
-                    warn_scan_failed(&failure);
-                }
-            }
-        });
-        uploader.inner.tasks.spawn(
-            uploader
-                .inner
-                .stop
-                .clone()
-                .run_until_cancelled_owned(check_ages(uploader.meta().clone())),
-        );
+        let scans = supervisor.restarting("spool", move || scanner.clone().keep_scanning_spool());
+        uploader.inner.tasks.spawn(scans);
+
+        let meta = uploader.meta().clone();
+        let ages = supervisor.restarting("age-ratings", move || check_ages(meta.clone()));
+        uploader.inner.tasks.spawn(uploader.inner.stop.clone().run_until_cancelled_owned(ages));
         Ok(uploader)
+    }
+
+    async fn keep_scanning_spool(self) -> TaskEnd {
+        loop {
+            tokio::select! {
+                () = tokio::time::sleep(self.inner.meta.timing().spool_scan) => {}
+                () = writer_stall::scan_due() => {}
+                () = self.cancelled() => return TaskEnd::Finished,
+            }
+            if let Err(failure) = self.scan_spool().await {
+                warn_scan_failed(&failure);
+            }
+        }
     }
 
     /// Continues received uploads of this node, and uploads of other nodes whose original is stored
@@ -167,6 +172,6 @@ async fn check_ages(meta: Meta) {
         if let Err(failure) = update_ages(&meta, AgeCause::Anything).await {
             tracing::debug!(%failure, "age ratings were not updated");
         }
-        tokio::time::sleep(AGES_INTERVAL).await;
+        idle(tokio::time::sleep(AGES_INTERVAL)).await;
     }
 }

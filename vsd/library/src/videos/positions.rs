@@ -21,7 +21,7 @@ use vs_core::{
     id::VideoId,
     sync::lock,
 };
-use vsd_base::{boxed, metrics::Metrics};
+use vsd_base::{boxed, metrics::Metrics, supervisor::idle};
 use vsd_core_catalog::videos::listings::History;
 use vsd_core_state::meta::{
     LibraryCommand,
@@ -117,7 +117,7 @@ impl Positions {
     #[boxed]
     pub async fn run(self: Arc<Self>) {
         loop {
-            self.has_reports.notified().await;
+            idle(self.has_reports.notified()).await;
             if let Err(failure) = self.commit().await {
                 tracing::debug!(%failure, "positions are not stored yet; will retry");
                 self.has_reports.notify_one();

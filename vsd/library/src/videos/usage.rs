@@ -14,7 +14,7 @@ use tokio::{
     time::{sleep, timeout},
 };
 use vs_core::{error::Failure, id::VideoId, limit::PAGE_ITEMS_MAX, sync::lock};
-use vsd_base::boxed;
+use vsd_base::{boxed, supervisor::idle};
 use vsd_core_state::meta::LibraryCommand;
 use vsd_meta::Meta;
 
@@ -75,7 +75,7 @@ impl Usage {
     #[boxed]
     pub async fn run(self: Arc<Self>) {
         loop {
-            self.has_reports.notified().await;
+            idle(self.has_reports.notified()).await;
             sleep(GATHER).await;
             if let Err(failure) = self.commit().await {
                 tracing::debug!(%failure, "the usage statistics could not be stored");

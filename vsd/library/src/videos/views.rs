@@ -6,10 +6,10 @@
 //! - One that [`ViewCounter::count_later`] has taken is lost if the process ends before the
 //!   commit, or if there is no quorum.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use tokio::{
-    sync::{mpsc, oneshot},
+    sync::{Mutex, mpsc, oneshot},
     time::{Instant, timeout, timeout_at},
 };
 use vs_core::{
@@ -17,6 +17,7 @@ use vs_core::{
     id::VideoId,
     limit::PAGE_ITEMS_MAX,
 };
+use vsd_base::supervisor::{TaskEnd, idle};
 use vsd_core_state::meta::Command;
 use vsd_meta::Meta;
 
@@ -54,7 +55,11 @@ struct Batch {
 impl ViewCounter {
     pub(super) fn start(meta: Meta) -> Self {
         let (sender, requests) = mpsc::channel(WAITING_MAX);
-        tokio::spawn(commit_batches(meta, requests));
+        let requests = Arc::new(Mutex::new(requests));
+        let supervisor = meta.supervisor().clone();
+        tokio::spawn(
+            supervisor.restarting("views", move || commit_batches(meta.clone(), requests.clone())),
+        );
         Self(sender)
     }
 
@@ -92,10 +97,11 @@ impl ViewCounter {
     }
 }
 
-async fn commit_batches(meta: Meta, mut requests: Requests) {
+async fn commit_batches(meta: Meta, requests: Arc<Mutex<Requests>>) -> TaskEnd {
+    let mut requests = requests.lock().await;
     let mut gather_for = GATHER;
     while let Some(Batch { counts, replies, stops_gathering }) =
-        gather(&mut requests, gather_for).await
+        idle(gather(&mut requests, gather_for)).await
     {
         if stops_gathering {
             gather_for = Duration::ZERO;
@@ -112,6 +118,7 @@ async fn commit_batches(meta: Meta, mut requests: Requests) {
             let _ = reply.send(committed.clone());
         }
     }
+    TaskEnd::Finished
 }
 
 /// Waits for a request, then adds those that come within `period`, up to the limits of a command.

@@ -98,7 +98,7 @@ async fn a_rebuild_makes_a_new_index_of_the_same_videos() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_deleted_index_is_built_again_although_nothing_changes() {
     let node = TempSearch::with_wedding().await;
-    let indexer = tokio::spawn(node.search.clone().run());
+    let indexer = tokio::spawn(node.search.clone().keep_indexing());
     node.set_description("Wedding", "Fête").await;
     wait_until("the indexer to run", async || node.found("fete").await == ["Wedding"]).await;
 

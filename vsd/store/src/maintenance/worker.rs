@@ -21,6 +21,7 @@ use vs_core::{sync::lock, unit::millis};
 use vsd_base::{
     config,
     files::write_atomically,
+    supervisor::vital_thread,
     system::{local_ms, wall_ms},
 };
 use vsd_core_engine::{
@@ -123,12 +124,12 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
         });
 
         let of_thread = Arc::clone(&shared);
-        let thread = thread::Builder::new().name(name).spawn(move || {
+        let thread = thread::Builder::new().name(name).spawn(vital_thread(move || {
             if let Err(error) = rustix::process::setpriority_process(None, NICE) {
                 tracing::debug!(%error, "cannot lower the priority of the maintenance thread");
             }
             block_on(run_maintenance(&*of_thread));
-        })?;
+        }))?;
         Ok(Self { shared, thread: Mutex::new(Some(thread)) })
     }
 

@@ -29,7 +29,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use vs_client::cli::site::site_of_path;
 use vs_core::{id::DirId, site::Site, sync::lock, text::counted};
 use vs_wire::v1::{DiskFinding, disk_finding::Kind};
-use vsd_base::boxed;
+use vsd_base::{boxed, supervisor::vital_thread};
 use vsd_core_engine::{
     copies::dirs::DirView,
     storage::{
@@ -210,7 +210,7 @@ impl<D: Disk + 'static> Directory<D> {
         let io = |source| OpenError::Io { file: path.display().to_string(), source };
         let writer = thread::Builder::new()
             .name(format!("chunks-{id}"))
-            .spawn(|| writer.run(engine))
+            .spawn(vital_thread(|| writer.run(engine)))
             .map_err(io)?;
 
         Ok(Self {

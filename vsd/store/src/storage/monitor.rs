@@ -10,6 +10,7 @@ use std::{
     time::Duration,
 };
 
+use vsd_base::supervisor::vital_thread;
 use vsd_core_engine::storage::Disk;
 
 use super::directory::Directory;
@@ -34,7 +35,7 @@ impl<D: Disk + 'static> Monitor<D> {
         let (stop, stopped) = mpsc::channel();
         let thread = thread::Builder::new()
             .name(format!("watch-{}", dir.id()))
-            .spawn(move || watch(&watched, &stopped))?;
+            .spawn(vital_thread(move || watch(&watched, &stopped)))?;
         Ok(Self { dir: dir.clone(), _stop: stop, thread })
     }
 }

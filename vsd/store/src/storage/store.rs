@@ -34,7 +34,7 @@ use vs_core::{
     token_bucket::TokenBucket,
 };
 use vs_wire::v1::{DiskFinding, disk_finding::Kind};
-use vsd_base::boxed;
+use vsd_base::{boxed, supervisor::idle};
 use vsd_core_engine::{
     copies::{
         dirs::{Copies, LocalDirs},
@@ -149,7 +149,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
             tokio::select! {
                 biased;
                 () = dirs.wait_until_superseded() => {}
-                () = work(dirs.clone()) => dirs.wait_until_superseded().await,
+                () = work(dirs.clone()) => idle(dirs.wait_until_superseded()).await,
             }
         }
     }

@@ -15,7 +15,7 @@ use vs_core::{
     sync::lock,
 };
 use vs_wire::v1;
-use vsd_base::{boxed, files::data_dir_error};
+use vsd_base::{boxed, files::data_dir_error, supervisor::TaskEnd};
 use vsd_core_cluster::gc::needed::named_chunks;
 use vsd_core_cluster::journal::{
     histories::{Ancestry, videos_only_in},
@@ -166,11 +166,12 @@ impl GivenUpKeeper {
 
     /// Compares new histories, and keeps the report up to date while anything is kept.
     #[boxed]
-    pub async fn keep_counting(self: Arc<Self>) {
+    pub async fn keep_counting(self: Arc<Self>) -> TaskEnd {
         if self.meta.incarnation() == 0 {
-            return;
+            return TaskEnd::Disabled;
         }
         self.store.keep_running(|_dirs| self.count_while_any_is_kept()).await;
+        TaskEnd::Unexpected
     }
 
     async fn count_while_any_is_kept(&self) {
