@@ -6,4 +6,5 @@ mod disaster_recovery;
 mod histories;
 mod power_cut;
 mod rejoin;
+mod restored;
 mod stalls;
