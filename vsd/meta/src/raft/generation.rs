@@ -160,9 +160,12 @@ pub(super) fn trace(what: &'static str, id: LogId, chain: &[u8; 32]) {
 
 /// The last entry in a checkpoint, as metadata for its snapshot.
 pub(crate) fn read_snapshot_meta(checkpoint: &Path) -> Result<SnapshotMeta, StateError> {
-    let db = DB::open_for_read_only(&database::options(), checkpoint, false)?;
-    let last_log_id: Option<LogId> = read_key(&db, APPLIED)?;
-    let last_membership = read_key(&db, MEMBERSHIP)?.unwrap_or_default();
+    snapshot_meta_of(&DB::open_for_read_only(&database::options(), checkpoint, false)?)
+}
+
+pub(super) fn snapshot_meta_of(db: &DB) -> Result<SnapshotMeta, StateError> {
+    let last_log_id: Option<LogId> = read_key(db, APPLIED)?;
+    let last_membership = read_key(db, MEMBERSHIP)?.unwrap_or_default();
     Ok(SnapshotMeta { last_log_id, last_membership })
 }
 

@@ -146,7 +146,9 @@ pub async fn probe_node(peers: &Peers, node: NodeId, within: Duration) -> NodePr
 fn condition(standing: v1::Standing) -> &'static str {
     match standing {
         v1::Standing::Unspecified => "ok",
-        v1::Standing::Restored => "was rolled back, and does not vote until it has caught up",
+        v1::Standing::Restored => {
+            "was rolled back, and does not vote until it has caught up (see operate/disaster-recovery.md)"
+        }
         v1::Standing::Forked => "has another history, and does not vote",
     }
 }

@@ -4,16 +4,19 @@
 
 use std::{
     fs::File,
-    io::{self, Seek},
+    io::{self, ErrorKind, Seek},
     path::Path,
 };
 
 use super::{
-    database,
-    generation::{read_snapshot_meta, remove_dir_if_exists},
+    database::{self, OpenError},
+    generation::{remove_dir_if_exists, snapshot_meta_of},
     snapshot_file,
     types::SnapshotMeta,
 };
+
+/// The number of the error for an unreadable sector, which has no `ErrorKind`.
+const EIO: i32 = 5;
 
 /// Fails unless the file contains an intact state with this `meta`. It unpacks the file into `scratch` for a while.
 pub(super) fn check(file: &File, meta: &SnapshotMeta, scratch: &Path) -> io::Result<()> {
@@ -22,17 +25,36 @@ pub(super) fn check(file: &File, meta: &SnapshotMeta, scratch: &Path) -> io::Res
     remove_dir_if_exists(scratch).and(checked)
 }
 
+/// Whether an error of [`check`] is the file's fault, and not a lack of space, memory or file descriptors on this node.
+pub(super) fn is_damage(error: &io::Error) -> bool {
+    matches!(error.kind(), ErrorKind::InvalidData | ErrorKind::UnexpectedEof | ErrorKind::NotFound)
+        || error.raw_os_error() == Some(EIO)
+}
+
+fn damage(why: impl ToString) -> io::Error {
+    io::Error::new(ErrorKind::InvalidData, why.to_string())
+}
+
 fn unpack_and_read(mut file: &File, meta: &SnapshotMeta, scratch: &Path) -> io::Result<()> {
+    // A damaged name could make the unpacking fail like a fault of the disk, so the checksums come first.
+    file.rewind()?;
+    snapshot_file::verify(file)?;
     file.rewind()?;
     snapshot_file::unpack(file, scratch)?;
     file.rewind()?;
 
-    let db = database::open_read_only(scratch, database::state_options());
-    database::read_every_block(&db.map_err(io::Error::other)?).map_err(io::Error::other)?;
+    let db =
+        database::open_read_only(scratch, database::state_options()).map_err(
+            |error| match error {
+                OpenError::Io { source, .. } => source,
+                error => damage(error),
+            },
+        )?;
+    database::read_every_block(&db).map_err(damage)?;
 
-    let held = read_snapshot_meta(scratch).map_err(io::Error::other)?;
+    let held = snapshot_meta_of(&db).map_err(damage)?;
     if held != *meta {
-        return Err(io::Error::other(format!("the snapshot contains {held}, expected {meta}")));
+        return Err(damage(format!("the snapshot contains {held}, expected {meta}")));
     }
     Ok(())
 }

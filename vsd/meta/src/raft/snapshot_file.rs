@@ -128,7 +128,7 @@ pub(crate) fn header(from: &mut impl Read) -> io::Result<Header> {
     if array(from)? != Crc::of(&header).to_le_bytes() {
         return Err(invalid_archive("its header is damaged"));
     }
-    codec::decode(&header).map_err(io::Error::other)
+    codec::decode(&header).map_err(|error| invalid_archive(&error.to_string()))
 }
 
 /// Unpacks an archive into a folder that does not exist yet, and makes it durable.
@@ -182,7 +182,8 @@ fn read_file<W: Write>(
 ) -> io::Result<W> {
     let mut name = vec![0; name_length];
     from.read_exact(&mut name)?;
-    let name = String::from_utf8(name).map_err(io::Error::other)?;
+    let name =
+        String::from_utf8(name).map_err(|_| invalid_archive("a file name is not valid UTF-8"))?;
     if !is_plain(&name) {
         return Err(invalid_archive("it contains an unsafe file name"));
     }
@@ -250,6 +251,7 @@ mod tests {
         file.rewind().expect("seekable");
         let unpacked = unpack(&file, &target);
         assert_eq!(verified.is_ok(), unpacked.is_ok(), "both see the same");
+        verified?;
         unpacked?;
         names(&target)?
             .into_iter()
@@ -266,11 +268,13 @@ mod tests {
 
     #[test]
     fn corruption_and_truncation_are_detected() {
+        let is_of_file =
+            |kind| matches!(kind, io::ErrorKind::InvalidData | io::ErrorKind::UnexpectedEof);
         let good = archive(b"content");
         for at in 0..good.len() {
             let mut bad = good.clone();
             bad[at] ^= 1;
-            assert!(unpacked(&bad).is_err(), "byte {at}");
+            assert!(unpacked(&bad).is_err_and(|error| is_of_file(error.kind())), "byte {at}");
             assert!(unpacked(&good[..at]).is_err(), "cut at {at}");
         }
         assert!(unpacked(&[good, vec![0]].concat()).is_err());

@@ -18,6 +18,7 @@ use tokio::{
 use vs_core::error::{ErrorCode, Failure};
 
 use super::{
+    snapshot_check::is_damage,
     state::{Raft, StateStore},
     types::{LogId, Membership, MetaError, Snapshot, SnapshotMeta, Vote},
 };
@@ -160,8 +161,14 @@ impl SnapshotReceiver {
         let Some(complete) = complete else { return Ok(Ok(PieceReply { vote: own_vote })) };
 
         let meta = SnapshotMeta { last_log_id, last_membership };
-        let checked = self.state.check_received(complete.file, &meta).await;
-        let snapshot = Snapshot { meta, snapshot: checked.map_err(refusal_of_snapshot)? };
+
+        // Raft ignores a snapshot that is installed already. A leader that gave up waiting for a slow install sends one.
+        let mut file = complete.file;
+        if self.state.applied().map_err(MetaError::stopped)? < last_log_id {
+            file = self.state.check_received(file, &meta).await.map_err(refusal_of_snapshot)?;
+        }
+
+        let snapshot = Snapshot { meta, snapshot: file };
         let installed = self.raft.install_full_snapshot(vote, snapshot).await;
         let response = installed.map_err(MetaError::stopped)?;
         Ok(Ok(PieceReply { vote: response.vote }))
@@ -171,8 +178,7 @@ impl SnapshotReceiver {
 /// The code `Integrity` makes the leader check its own file.
 fn refusal_of_snapshot(error: io::Error) -> Failure {
     tracing::warn!(%error, "refusing the leader's snapshot; the leader will send another");
-    let is_full = error.kind() == io::ErrorKind::StorageFull;
-    let code = if is_full { ErrorCode::NoSpace } else { ErrorCode::Integrity };
+    let code = if is_damage(&error) { ErrorCode::Integrity } else { ErrorCode::DataDir };
     Failure::new(code, "the snapshot was refused").because(error)
 }
 

@@ -25,7 +25,7 @@ use super::{
     log::{LogError, RaftLog},
     peers::Peers,
     state::StateStore,
-    types::{LogId, Standing, TWO_HISTORIES_REMEDY, Vote},
+    types::{LeaderId, LogId, Standing, TWO_HISTORIES_REMEDY, Vote},
 };
 
 /// How long a leader may take to prove that it has a quorum.
@@ -47,6 +47,17 @@ pub(crate) struct OwnProgress {
     pub(crate) committed: Option<LogId>,
 }
 
+/// How a candidate's log compares with what a voter has applied. A majority refuses both bad kinds anyway, unless a node was
+/// restored without noticing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum CandidateLog {
+    Plausible,
+    /// The voter vetoes the election, which would begin a second history.
+    MissesCommitted,
+    /// The voter only withholds its vote. With two histories, vetoes from both sides would prevent every election.
+    Contradicts,
+}
+
 /// Decides whether this node votes, and whose entries it takes. Clones share their state.
 #[derive(Clone)]
 pub(crate) struct StandingGuard(Arc<Shared>);
@@ -63,7 +74,7 @@ struct Shared {
 #[derive(Clone, Copy)]
 struct Current {
     standing: Standing,
-    /// The entry that a restored node has to apply, once a leader is confirmed. Its id names that leader.
+    /// The entry that a restored node has to apply, once a leader is confirmed. Its id contains the term and the id of that leader.
     catch_up_to: Option<LogId>,
 }
 
@@ -91,11 +102,17 @@ impl StandingGuard {
         self.change(Standing::Member, Standing::Restored);
     }
 
-    /// Whether this node has applied an entry that a log which ends with `last` cannot contain.
-    ///
-    /// A majority would refuse such a candidate anyway, unless one of them was restored without noticing.
-    pub(crate) fn vetoes(&self, last: LogId) -> bool {
-        self.standing() != Standing::Forked && self.applied() > Some(last)
+    /// Judges a candidate whose log ends with `last`, by the entries that this node has applied.
+    pub(crate) fn judge_candidate(&self, last: LogId) -> CandidateLog {
+        match self.applied() {
+            Some(applied) if Landmark::from(applied).contradicts(last.into()) => {
+                CandidateLog::Contradicts
+            }
+            Some(applied) if applied > last && self.standing() != Standing::Forked => {
+                CandidateLog::MissesCommitted
+            }
+            _ => CandidateLog::Plausible,
+        }
     }
 
     /// Returns the standing that keeps a leader's message from Raft, if there is one.
@@ -104,10 +121,15 @@ impl StandingGuard {
         claim: &LeaderClaim,
         own: OwnProgress,
     ) -> Result<(), Standing> {
-        // The vote is read last. Before that, the log may have been changed by the sender's successor.
         let committed = own.committed.max(self.applied());
         let has_forked = committed.is_some_and(|last| self.contradicts_any(last, &claim.entries));
-        if has_forked && self.follows(claim.vote) {
+
+        // A deposed leader may contradict this node too, but has no quorum. The leader of a second history has one, even if
+        // its term is lower than this node's.
+        if has_forked
+            && self.standing() != Standing::Forked
+            && (self.follows(claim.vote) || self.confirmed_index(claim.vote).await.is_some())
+        {
             self.change(self.standing(), Standing::Forked);
         }
         if claim.acknowledged > own.last_index
@@ -137,24 +159,29 @@ impl StandingGuard {
             Current { standing, .. } => return standing == Standing::Member,
         }
 
+        let Some(index) = self.confirmed_index(claim.vote).await else { return false };
+        let mut current = lock(&self.0.current);
+        let is_restored = current.standing == Standing::Restored;
+        if is_restored {
+            current.catch_up_to = Some(LogId::new(leader, index.max(claim.acknowledged)));
+        }
+        is_restored
+    }
+
+    /// Returns a leader's commit index, if a quorum confirms now that it still leads with this vote.
+    async fn confirmed_index(&self, vote: Vote) -> Option<u64> {
+        let LeaderId { term, node_id } = vote.leader_id;
         let request = v1::ReadIndexRequest::default();
         let asked = self.0.peers.call(
-            NodeId(leader.node_id),
+            NodeId(node_id),
             CONFIRM_TIMEOUT,
             request,
             |mut to, request| async move { to.read_index(request).await },
         );
-        // A leader of the previous release sends no term.
-        let Some(answer) = asked.await.ok().filter(|it| [0, leader.term].contains(&it.term)) else {
-            return false;
-        };
 
-        let mut current = lock(&self.0.current);
-        let is_restored = current.standing == Standing::Restored;
-        if is_restored {
-            current.catch_up_to = Some(LogId::new(leader, answer.index.max(claim.acknowledged)));
-        }
-        is_restored
+        // A leader of the previous release sends no term.
+        let answer = asked.await.ok()?;
+        [0, term].contains(&answer.term).then_some(answer.index)
     }
 
     /// Whether any of these entries cannot be in the history that this node has committed.
@@ -180,6 +207,8 @@ impl StandingGuard {
     }
 
     /// Whether this is the vote of an elected leader that this node has not seen deposed.
+    ///
+    /// Call it after reading the log or the state. Raft saves a new leader's vote before it changes either.
     fn follows(&self, vote: Vote) -> bool {
         vote.committed && self.0.log.vote().is_ok_and(|own| own.is_none_or(|own| vote >= own))
     }

@@ -221,13 +221,17 @@ impl StateStore {
         let checked = match self.0.snapshots.current() {
             Ok(Some((meta, file))) => self.check_snapshot(&file, &meta),
             Ok(None) => Ok(()),
-            Err(error) => Err(io::Error::other(error)),
+            Err(SnapshotError::Io { source, .. }) => Err(source),
+            Err(SnapshotError::Gone) => Err(io::ErrorKind::NotFound.into()),
         };
-        checked.err().filter(|error| error.kind() != io::ErrorKind::StorageFull)
+        checked.err().filter(snapshot_check::is_damage)
     }
 
     fn check_snapshot(&self, file: &File, meta: &SnapshotMeta) -> io::Result<()> {
         let _checkpoint = lock(&self.0.checkpoint);
+        if !self.has_room(file.metadata()?.len()) {
+            return Err(io::ErrorKind::StorageFull.into());
+        }
         snapshot_check::check(file, meta, &self.0.root.join(CHECKPOINT))
     }
 

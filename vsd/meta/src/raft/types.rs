@@ -47,7 +47,7 @@ pub(crate) fn wall_ms(entry: &LogEntry) -> Option<u64> {
     }
 }
 
-/// Whether a node takes part in Raft. [`super::standing`] has the rules.
+/// Whether a node takes part in Raft. [`super::standing`] decides that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Standing {

@@ -21,7 +21,7 @@ use vs_core::{
     placement::{self, FullNodes},
     state::NodeState,
 };
-use vsd_base::{boxed, call::CommandOrigin, poll::BEAT};
+use vsd_base::{boxed, call::CommandOrigin, poll::BEAT, supervisor::idle};
 use vsd_core_cluster::{
     cluster::FullNodeReport,
     layout::next_layout::{self, NextLayout, NodeObservation},
@@ -89,7 +89,8 @@ impl LeaderTasks {
             if let Err(error) = self.remove_dead_ephemeral_nodes(&mut first_seen).await {
                 warnings.warn(&error, "cannot remove an ephemeral node; will retry");
             }
-            if let Err(error) = self.reconcile_voters().await {
+            // A change of voters waits for as long as the quorum is away.
+            if let Err(error) = idle(self.reconcile_voters()).await {
                 warnings.warn(&error, "cannot change the voters; will retry");
             }
             if let Err(error) = self.reconcile_layout(&mut planner, began.elapsed()).await {

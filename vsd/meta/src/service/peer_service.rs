@@ -33,7 +33,7 @@ use crate::{
         propose::{ForwardedCommand, ProposeReply},
         quorum::raft_state_name,
         snapshot_transfer::SnapshotPiece,
-        standing::LeaderClaim,
+        standing::{CandidateLog, LeaderClaim},
         types::{LeaderId, LogId, MetaError, Standing, TypeConfig, Vote},
     },
     sealing::KeyBytes,
@@ -284,13 +284,13 @@ impl peer_server::Peer for PeerService {
         let last = LeaderTerm::new(poll.last_term, NodeId(poll.last_leader));
         let granted = self.0.elections.grants_pre_vote((last, poll.last_index));
         let last_leader = LeaderId { term: poll.last_term, node_id: poll.last_leader };
-        let vetoes = self.0.standing.vetoes(LogId::new(last_leader, poll.last_index));
+        let their_log = self.0.standing.judge_candidate(LogId::new(last_leader, poll.last_index));
 
         let metrics = self.0.leadership.metrics();
         let state = raft_state_name(metrics.state).to_owned();
         Ok(Response::new(v1::PollResponse {
-            granted,
-            vetoes,
+            granted: granted && their_log == CandidateLog::Plausible,
+            vetoes: their_log == CandidateLog::MissesCommitted,
             standing: v1::Standing::from(self.0.standing.standing()).into(),
             state,
             term: metrics.current_term,

@@ -71,7 +71,7 @@ impl Fault {
             Self::ReplacedVoter => replace_voter(cluster, victim).await,
             Self::DamagedSnapshot => damage_snapshots(cluster, victim).await,
             Self::SlowSyncs => {
-                let delay = Duration::from_millis(cluster.random.random_range(20..200));
+                let delay = Duration::from_millis(cluster.random.random_range(50..400));
                 cluster.nodes[victim].set_sync_delay(delay);
                 Ending::ReplaceSlowDisk(victim)
             }
@@ -97,6 +97,8 @@ impl Ending {
         match self {
             Self::StartNodes(places) => cluster.start_nodes(&places).await,
             Self::ReplaceSlowDisk(place) => {
+                // The cut is worst right after a write that the other nodes have synced.
+                cluster.write(3, STEP_TIMEOUT).await;
                 let node = &mut cluster.nodes[place];
                 node.cut_power().await;
                 node.set_sync_delay(Duration::ZERO);

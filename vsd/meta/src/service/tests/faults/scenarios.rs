@@ -15,7 +15,10 @@ use super::{
 };
 use crate::{
     Meta,
-    raft::types::{MetaError, Standing},
+    raft::{
+        leadership::ResignGuard,
+        types::{MetaError, Standing},
+    },
     service::tests::{cluster::wait_until, purged},
 };
 
@@ -33,6 +36,11 @@ async fn start_three() -> (Cluster, [usize; 3]) {
 
 fn standing(cluster: &Cluster, place: usize) -> Standing {
     cluster.nodes[place].meta().expect("it runs").inner.standing.standing()
+}
+
+/// Keeps a node from campaigning until the result is dropped, which has to precede the node's power cut.
+fn resign(cluster: &Cluster, place: usize) -> Option<ResignGuard> {
+    cluster.nodes[place].meta().expect("it runs").inner.leadership.resign()
 }
 
 /// Restores the first node from an image that lacks writes which only the third one has. That node stays off.
@@ -88,16 +96,13 @@ async fn a_leader_tells_a_follower_that_it_has_lost_acknowledged_entries() {
     let (mut cluster, [restored, lagging, _]) = start_three().await;
     cluster.cut_power(&[restored]).await;
     cluster.nodes[restored].save_image();
-    cluster.start_nodes(&[restored]).await;
     cluster.cut_power(&[lagging]).await;
+    cluster.start_nodes(&[restored]).await;
+    let no_campaign = resign(&cluster, restored);
 
-    // Only a leader that outlasts the restore remembers what it was told.
-    while cluster.leader().is_none_or(|leader| leader == restored) {
-        let meta = cluster.nodes[restored].meta().expect("it runs");
-        let _ = meta.transfer_leadership(None).await;
-        sleep(Duration::from_millis(100)).await;
-    }
+    // Only a leader that outlasts the restore remembers what it was told, so the other node must lead.
     assert!(cluster.write(5, LONG_ENOUGH).await);
+    drop(no_campaign);
     cluster.cut_power(&[restored]).await;
     cluster.nodes[restored].restore_image();
     cluster.start_nodes(&[restored]).await;
@@ -114,7 +119,7 @@ async fn a_voter_with_more_applied_entries_vetoes_the_election_of_the_others() {
     restore_behind_the_third(&mut cluster, places).await;
 
     cluster.start_nodes(&[third]).await;
-    let no_campaign = cluster.nodes[third].meta().expect("it runs").inner.leadership.resign();
+    let no_campaign = resign(&cluster, third);
     cluster.start_nodes(&[restored, lagging]).await;
     assert!(!cluster.write(1, Duration::from_secs(3)).await, "a second history has begun");
 
@@ -164,11 +169,34 @@ async fn a_node_whose_state_a_snapshot_of_another_history_would_replace_leaves_r
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_of_another_history_leaves_raft_although_its_term_is_higher() {
+    let (mut cluster, [restored, lagging, witness]) = start_three().await;
+    cluster.cut_power(&[restored, lagging]).await;
+    cluster.nodes[restored].save_image();
+    for _ in 0..4 {
+        cluster.cut_power(&[restored, witness]).await;
+        cluster.start_nodes(&[restored, witness]).await;
+        assert!(cluster.write(1, LONG_ENOUGH).await);
+    }
+    let applied = cluster.nodes[restored].applied();
+    wait_until("the witness has all writes", || cluster.nodes[witness].applied() >= applied).await;
+
+    cluster.cut_power(&[restored, witness]).await;
+    cluster.nodes[restored].restore_image();
+    cluster.blind_restore_at = Some(Instant::now());
+    cluster.start_nodes(&[restored, lagging]).await;
+    assert!(cluster.write(ENTRIES_FOR_SNAPSHOT, LONG_ENOUGH).await);
+
+    cluster.start_nodes(&[witness]).await;
+    assert_eq!(cluster.settle().await, Outcome::TwoHistoriesReported);
+    assert_eq!(standing(&cluster, witness), Standing::Forked);
+    assert!(cluster.write(1, LONG_ENOUGH).await, "the other nodes keep working");
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restored_leader_that_wins_its_term_again_is_noticed() {
     let (mut cluster, [witness, lagging, leader]) = start_three().await;
-    let resign = |cluster: &Cluster, place: usize| {
-        cluster.nodes[place].meta().expect("it runs").inner.leadership.resign()
-    };
     cluster.cut_power(&[witness, lagging, leader]).await;
     cluster.nodes[leader].save_image();
 
