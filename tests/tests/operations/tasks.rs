@@ -3,7 +3,11 @@
 use std::{collections::BTreeSet, fs, path::PathBuf};
 
 use nix::sys::signal::Signal;
-use vs_tests::{Node, line::vsctl, wait::poll_slowly};
+use vs_tests::{
+    Node,
+    line::{must, vsctl},
+    wait::{poll_slowly, wait_for},
+};
 
 use crate::recovery::support::{doctor_check, store};
 
@@ -33,7 +37,8 @@ fn start_node() -> (Node, PathBuf) {
 /// The tasks of which the log says this.
 fn tasks_that(node: &Node, event: &str) -> BTreeSet<String> {
     let log = node.log();
-    let lines = log.lines().filter(|line| line.contains(&format!("a background task {event}")));
+    let lines =
+        log.lines().filter(|line| line.contains("a background task") && line.contains(event));
     let names = lines.filter_map(|line| line.split_once("task=")?.1.split_whitespace().next());
     names.map(|name| name.trim_matches('"').to_owned()).collect()
 }
@@ -44,19 +49,29 @@ fn a_task_that_panics_is_restarted_and_reported() {
     let before = store(node.tools(), 1);
     assert_eq!(doctor_check(node.tools(), "tasks")["status"], "ok");
 
+    must(node.tools(), &format!("backup schedule {}/backup", node.tools().home().display()));
+    wait_for("the task of the backup", || {
+        tasks_that(&node, "has started").contains("backup").then_some(())
+    });
+
     let mut tasks = tasks_that(&node, "has started");
-    let disabled = tasks_that(&node, "has ended");
+    let disabled = tasks_that(&node, "Disabled");
+    assert_eq!(tasks_that(&node, "unexpectedly"), BTreeSet::new());
     tasks.retain(|task| !VITAL.contains(&task.as_str()) && !disabled.contains(task));
     assert!(tasks.len() > 30, "{tasks:?}");
 
-    for task in &tasks {
-        fs::write(panics.join(task), "").expect("the file is written");
+    // The backup comes first, since the task that starts it is among the others.
+    let (backup, others): (Vec<_>, Vec<_>) = tasks.iter().partition(|task| *task == "backup");
+    for group in [backup, others] {
+        for task in &group {
+            fs::write(panics.join(task), "").expect("the file is written");
+        }
+        poll_slowly("every task to be reported", || {
+            let status = vsctl(node.tools(), "status").out();
+            let is_reported = |task| status.contains(&format!("task {task} on n1 keeps failing"));
+            group.iter().all(is_reported).then_some(())
+        });
     }
-    poll_slowly("every task to be reported", || {
-        let status = vsctl(node.tools(), "status").out();
-        let is_reported = |task| status.contains(&format!("task {task} on n1 keeps failing"));
-        tasks.iter().all(is_reported).then_some(())
-    });
     assert_eq!(doctor_check(node.tools(), "tasks")["status"], "failed");
 
     fs::remove_dir_all(&panics).expect("the folder is removed");

@@ -19,9 +19,9 @@ use vs_core::{
     error::{ErrorCode, Failure},
     sync::lock,
 };
+use vsd_base::supervisor::idle;
 
 use crate::{hub::Hub, rtmp, webrtc::port::UdpPort};
-use vsd_base::supervisor::idle;
 
 /// The usual port, and those for further nodes on one machine.
 const RTMP_PORTS: Range<u16> = 1935..1951;

@@ -46,8 +46,9 @@ pub(super) async fn wait_until_migrated(
     Ok(())
 }
 
-/// Fails if Raft has stopped, for which a start would otherwise wait for ever.
+/// Fails if Raft or a vital task has stopped, for which a start would otherwise wait for ever.
 pub(super) fn check_raft_runs(meta: &Meta) -> Result<(), Failure> {
+    meta.supervisor().check_vital_tasks()?;
     let Some(why) = meta.fatal_error() else { return Ok(()) };
     Err(Failure::new(ErrorCode::Internal, "this node's metadata service has stopped").because(why))
 }

@@ -6,13 +6,14 @@ use std::{
         Arc,
         atomic::{AtomicU32, Ordering::SeqCst},
     },
+    thread,
     time::Duration,
 };
 
 use tokio::time::{sleep, timeout};
 use vs_core::backoff::Backoff;
 
-use super::{Limits, Supervisor, TaskEnd, idle, with_progress};
+use super::{Limits, Supervisor, TaskEnd, idle, vital_thread, with_progress};
 
 const TICK: Duration = Duration::from_millis(1);
 
@@ -54,7 +55,6 @@ async fn a_task_that_panics_or_returns_unexpectedly_is_restarted() {
 
     assert_eq!(fail_times(&tasks, 1, || panic!("a bug")).await, 2);
     assert_eq!(fail_times(&tasks, 1, || ().into()).await, 2);
-    assert!(tasks.check_vital_tasks().is_ok());
 }
 
 #[tokio::test]
@@ -91,6 +91,13 @@ async fn the_failure_of_a_vital_task_stops_the_node() {
     tasks.vital("journal", async {}).await;
     let failure = tasks.check_vital_tasks().expect_err("the task has ended");
     assert_eq!(failure.what, "the task journal has crashed");
+
+    // This is here because it affects every supervisor of the process.
+    let thread = thread::Builder::new().name("chunks-d1".to_owned());
+    let thread = thread.spawn(vital_thread(|| panic!("a bug"))).expect("it starts");
+    assert!(thread.join().is_err());
+    let failure = Supervisor::default().check_vital_tasks().expect_err("the thread has ended");
+    assert_eq!(failure.what, "the task chunks-d1 has crashed");
 }
 
 #[tokio::test]

@@ -2,17 +2,21 @@
 //!
 //! Only the leader's repairer does anything; the others stay idle.
 
-use std::{sync::Arc, time::Duration};
+use std::{future::poll_fn, sync::Arc, time::Duration};
 
-use futures::FutureExt;
+use futures::{
+    FutureExt,
+    future::{join, join_all},
+};
 use tokio::{
     sync::{Mutex, mpsc, oneshot},
-    task::JoinHandle,
+    task::{JoinHandle, block_in_place},
     time::timeout,
 };
 use tokio_util::sync::CancellationToken;
 use vs_core::error::{ErrorCode, Failure};
-use vsd_core_cluster::repair::{OperatorAction, RepairStatus, Repairer};
+use vsd_base::supervisor::{TaskEnd, idle};
+use vsd_core_cluster::repair::{OperatorAction, RepairLoop, RepairStatus, Repairer};
 
 use crate::host::io::DaemonHost;
 
@@ -44,35 +48,48 @@ pub fn spawn_repairer(
     let (actions, pending) = mpsc::channel(ACTIONS_QUEUED_MAX);
     let handle = RepairerHandle { repairer: Arc::clone(&repairer), actions };
 
+    let loops = RepairLoop::ALL.map(|which| {
+        let repairer = repairer.clone();
+        supervisor.restarting(task_name(which), move || run_loop(repairer.clone(), which))
+    });
     let pending = Arc::new(Mutex::new(pending));
-    let repairs =
-        supervisor.restarting("repair", move || repair(repairer.clone(), pending.clone()));
+    let actions = supervisor
+        .restarting("repair-actions", move || apply_actions(repairer.clone(), pending.clone()));
+
     let work = async move {
         serving.await;
-        repairs.await;
+
+        // A pass reads all assets without a pause, and must not hold up the calls of clients.
+        let mut loops = join_all(loops);
+        join(poll_fn(|context| block_in_place(|| loops.poll_unpin(context))), actions).await;
     };
     (handle, tokio::spawn(stop.run_until_cancelled_owned(work).map(drop)))
 }
 
-/// Repairs, and applies the operator's actions, for ever.
-async fn repair(
+fn task_name(which: RepairLoop) -> &'static str {
+    match which {
+        RepairLoop::Repairs => "repair",
+        RepairLoop::Migrations => "migrations",
+        RepairLoop::NodeJobs => "node-jobs",
+        RepairLoop::TierUpkeep => "tier-upkeep",
+    }
+}
+
+async fn run_loop(repairer: Arc<Repairer<DaemonHost>>, which: RepairLoop) {
+    repairer.run_loop(which).await;
+}
+
+/// Applies the operator's actions until every handle is dropped.
+async fn apply_actions(
     repairer: Arc<Repairer<DaemonHost>>,
     pending: Arc<Mutex<mpsc::Receiver<PendingAction>>>,
-) {
-    let apply_actions = async {
-        let mut pending = pending.lock().await;
-        while let Some((action, reply)) = pending.recv().await {
-            // A caller that has gone needs no reply.
-            let _ = reply.send(repairer.apply_action(action).await);
-        }
-    };
-
-    // A pass reads all assets without a pause, and must not hold up the calls of clients.
-    let mut running = Box::pin(repairer.run());
-    let running = std::future::poll_fn(|context| {
-        tokio::task::block_in_place(|| running.as_mut().poll(context))
-    });
-    tokio::join!(running, apply_actions);
+) -> TaskEnd {
+    let mut pending = pending.lock().await;
+    while let Some((action, reply)) = idle(pending.recv()).await {
+        // A caller that has gone needs no reply.
+        let _ = reply.send(repairer.apply_action(action).await);
+    }
+    TaskEnd::Finished
 }
 
 impl RepairerHandle {

@@ -13,7 +13,6 @@ pub mod whisper;
 
 use std::sync::Arc;
 
-use futures::future::{join, join_all};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use vs_core::error::Failure;
 use vsd_base::{boxed, config::Config};
@@ -51,8 +50,11 @@ impl EncodeTasks {
             return running;
         }
 
-        if !config.speech.model.as_os_str().is_empty() {
-            running.spawn("transcripts", &tools, |tools| plan_transcripts(tools.host));
+        let transcripts =
+            (!config.speech.model.as_os_str().is_empty()).then_some(Planned::Transcripts);
+        let others = [Planned::Renditions, Planned::Probes, Planned::Captions, Planned::ScreenText];
+        for planned in others.into_iter().chain(transcripts) {
+            running.spawn("job-planning", &tools, move |tools| plan(tools.host, planned));
         }
 
         let scrub_rate = config.storage.paced_scrub_rate().0;
@@ -62,10 +64,12 @@ impl EncodeTasks {
         });
         running.spawn("pieces", &tools, move |tools| make_pieces(tools.host, encoder_host.clone()));
 
-        let config = config.clone();
-        running.spawn("encoding", &tools, move |tools| {
-            work(tools, Whisper::new(&config), Tesseract::new(&config.media))
-        });
+        for lane in [Lane::Media, Lane::Transcripts, Lane::ScreenText] {
+            let config = config.clone();
+            running.spawn("encoding", &tools, move |tools| {
+                work(lane, tools, Whisper::new(&config), Tesseract::new(&config.media))
+            });
+        }
         running
     }
 
@@ -91,8 +95,8 @@ impl EncodeTasks {
     }
 }
 
-async fn plan_transcripts(host: Arc<DaemonHost>) {
-    Box::pin(keep_planning(&*host, Planned::Transcripts)).await;
+async fn plan(host: Arc<DaemonHost>, planned: Planned) {
+    Box::pin(keep_planning(&*host, planned)).await;
 }
 
 async fn index_fragments(host: Arc<DaemonHost>) {
@@ -109,14 +113,8 @@ async fn make_pieces(host: Arc<DaemonHost>, encoder_host: Arc<NodeEncoderHost>) 
     Box::pin(keep_making_pieces(&*host, &*encoder_host)).await;
 }
 
-async fn work(tools: WorkerTools, whisper: Whisper, tesseract: Tesseract) {
+async fn work(lane: Lane, tools: WorkerTools, whisper: Whisper, tesseract: Tesseract) {
     let host = &*tools.host;
     let warn = |job, failure: &Failure| tracing::warn!(%job, %failure, "cannot make a track");
-
-    let planned = [Planned::Renditions, Planned::Probes, Planned::Captions, Planned::ScreenText];
-    let planners = planned.map(|planned| Box::pin(keep_planning(host, planned)));
-    let lanes = [Lane::Media, Lane::Transcripts, Lane::ScreenText].map(|lane| {
-        Box::pin(keep_encoding(lane, host, &*tools.ffmpeg, &tools, &whisper, &tesseract, warn))
-    });
-    join(join_all(planners), join_all(lanes)).await;
+    Box::pin(keep_encoding(lane, host, &*tools.ffmpeg, &tools, &whisper, &tesseract, warn)).await;
 }

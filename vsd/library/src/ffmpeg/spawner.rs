@@ -13,6 +13,7 @@ use tokio::{
     process::{Child, Command},
     runtime::Handle,
 };
+use vsd_base::supervisor::vital_thread;
 
 struct Request {
     command: Command,
@@ -22,7 +23,8 @@ struct Request {
 
 static REQUESTS: LazyLock<mpsc::Sender<Request>> = LazyLock::new(|| {
     let (sender, requests) = mpsc::channel();
-    thread::spawn(move || {
+    // Without this thread no upload could be processed again, so its panic stops the node.
+    let serve = vital_thread(move || {
         for Request { mut command, runtime, answer } in requests {
             let _in_runtime = runtime.enter();
             let started = command.spawn();
@@ -32,6 +34,10 @@ static REQUESTS: LazyLock<mpsc::Sender<Request>> = LazyLock::new(|| {
             drop(answer.send(started));
         }
     });
+    thread::Builder::new()
+        .name("spawner".to_owned())
+        .spawn(serve)
+        .expect("a thread can be started");
     sender
 });
 

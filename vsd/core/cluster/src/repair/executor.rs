@@ -20,7 +20,7 @@ use std::{
 use futures::{
     FutureExt, StreamExt,
     channel::mpsc,
-    future::{join4, pending, ready, select},
+    future::{join_all, pending, ready, select},
 };
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -62,6 +62,19 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 const LOSS_CONFIRM_DELAY: Duration = Duration::from_secs(2);
 /// Assets that one pass marks as damaged.
 const LOSSES_PER_PASS_MAX: usize = 1_000;
+
+/// The independent loops of a [`Repairer`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RepairLoop {
+    Repairs,
+    Migrations,
+    NodeJobs,
+    TierUpkeep,
+}
+
+impl RepairLoop {
+    pub const ALL: [Self; 4] = [Self::Repairs, Self::Migrations, Self::NodeJobs, Self::TierUpkeep];
+}
 
 /// Keeps all assets at their redundancy while this node leads.
 pub struct Repairer<S> {
@@ -112,13 +125,17 @@ impl<S: NodeHost> Repairer<S> {
 
     /// Runs until it is dropped.
     pub async fn run(&self) {
-        join4(
-            self.run_repairs().boxed(),
-            self.run_migrations().boxed(),
-            self.run_node_jobs().boxed(),
-            upkeep::run(&self.host).boxed(),
-        )
-        .await;
+        join_all(RepairLoop::ALL.map(|which| self.run_loop(which).boxed())).await;
+    }
+
+    /// Runs one of the loops of [`Self::run`], for a caller that watches each.
+    pub async fn run_loop(&self, which: RepairLoop) {
+        match which {
+            RepairLoop::Repairs => self.run_repairs().boxed().await,
+            RepairLoop::Migrations => self.run_migrations().boxed().await,
+            RepairLoop::NodeJobs => self.run_node_jobs().boxed().await,
+            RepairLoop::TierUpkeep => upkeep::run(&self.host).boxed().await,
+        }
     }
 
     /// Carries out an operator's action. When this returns, the log has it and the status shows it.

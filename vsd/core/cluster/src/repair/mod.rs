@@ -45,5 +45,5 @@ pub mod waiting;
 mod work_list;
 
 pub use cluster_state::{ChunkReport, DiskReport, MisplacedReplicas, disk_reports_in};
-pub use executor::Repairer;
+pub use executor::{RepairLoop, Repairer};
 pub use status::{ActionTarget, JobProgress, OperatorAction, RepairStatus, WorkState};
