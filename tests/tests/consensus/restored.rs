@@ -50,10 +50,14 @@ fn a_voter_with_an_old_system_disk_waits_for_the_node_that_has_the_upload() {
     cluster.restart(WITNESS);
     let _ = cluster.await_leader();
     poll_slowly("the restored node to catch up", || {
-        cluster.node(RESTORED).log().contains("votes again").then_some(())
+        (vsctl(cluster.tools(RESTORED), "ls").code == 0).then_some(())
     });
-    video.assert_downloads(cluster.tools(RESTORED), &[]);
     cluster.assert_replicas_agree();
+
+    // The restored node votes again, or there would be no quorum now.
+    cluster.kill(WITNESS);
+    let _ = cluster.await_leader_among(&[RESTORED, LAGGING]);
+    video.assert_downloads(cluster.tools(RESTORED), &[]);
 }
 
 /// Follows `operate/disaster-recovery.md#two-histories`.

@@ -156,7 +156,7 @@ pub async fn sources(purged: bool, context: &Context) -> Result<Vec<v1::VideoSou
 }
 
 /// Returns the id of the cluster, or its endpoints if it does not answer. From then on this command
-/// sends to no other cluster, and may use all nodes of this one.
+/// sends to no other cluster, and may use all nodes of this one unless it reads stale.
 pub async fn find_cluster(context: &Context) -> Result<String, Failure> {
     let status = match context.stale_status().await {
         Ok(status) => check_version(&status).map(|()| status)?,
@@ -168,8 +168,12 @@ pub async fn find_cluster(context: &Context) -> Result<String, Failure> {
     if let Ok(id) = status.cluster_id.parse() {
         context.connector().expect_cluster(id);
     }
-    let nodes = status.nodes.iter().filter(|node| !node.is_removed() && status.nodes.len() > 1);
-    context.cluster().add_endpoints(nodes.map(|node| node.addr.clone()));
+
+    // A stale backup is meant to save what one node has, and another node may have another history.
+    if !context.connection.stale.value && status.nodes.len() > 1 {
+        let nodes = status.nodes.iter().filter(|node| !node.is_removed());
+        context.cluster().add_endpoints(nodes.map(|node| node.addr.clone()));
+    }
     Ok(non_empty(&status.cluster_id)
         .unwrap_or_else(|| context.connection.endpoints.value.join(",")))
 }
