@@ -37,6 +37,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "files",
             "system",
             "poll",
+            "supervisor",
             "steps",
             "writer_stall",
             "socket_owner",

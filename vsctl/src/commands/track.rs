@@ -25,7 +25,7 @@ use vsctl_terminal::{
 };
 use vsctl_transfer::scan::sidecars::read::read_sidecar;
 
-use super::{job, upload::print_warning};
+use super::{job, upload::warning::print_warning};
 use crate::{completion, tables::video::track_details};
 
 const AFTER_HELP: &str = "\

@@ -26,7 +26,7 @@ use super::{
 };
 use crate::commands::{
     access::seen_by,
-    upload::{batch::is_written_at_the_end, outcome::summary, print_warning},
+    upload::{batch::is_written_at_the_end, outcome::summary, warning::print_warning},
 };
 
 /// What has become of one video, or of an address that has failed.

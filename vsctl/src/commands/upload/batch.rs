@@ -47,8 +47,8 @@ use vsctl_transfer::{
 use super::{
     kept,
     outcome::{UPLOAD_OUTCOMES, UploadOutcomeRow, summary},
-    print_warning,
     trashed::{self, OnTrashed, TrashedVideos},
+    warning::print_warning,
 };
 use crate::commands::access::seen_by;
 

@@ -8,6 +8,7 @@ mod kept;
 pub(crate) mod outcome;
 pub(crate) mod session;
 mod trashed;
+pub(crate) mod warning;
 mod watch;
 
 use std::{
@@ -19,7 +20,6 @@ use std::{
 
 use clap::{ArgAction, Args, ValueHint};
 use clap_complete::ArgValueCompleter;
-use vs_client::cli::complete_hint;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
@@ -27,7 +27,7 @@ use vs_core::{
 use vs_library::folder::{FOLDER_TAG, FolderPath};
 use vsctl_backup::export::read_back::Export;
 use vsctl_base::calls::find_cluster;
-use vsctl_terminal::{app::App, output};
+use vsctl_terminal::app::App;
 use vsctl_transfer::{
     scan::{
         discs::extra::DiscExtra,
@@ -387,10 +387,4 @@ fn arrange_exports(
         }
     }
     Ok(exports)
-}
-
-/// Prints a warning about something that was stored, also with `--quiet`. Users rely on an upload
-/// without a warning to have all its copies (DSK-2).
-pub(crate) fn print_warning(warning: &str) {
-    output::warn(&complete_hint(&format!("! {}", sanitize(warning))));
 }

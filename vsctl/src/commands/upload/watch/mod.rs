@@ -49,7 +49,7 @@ use vsctl_transfer::{
 };
 
 use self::{healing::Healer, kept::PendingFile};
-use super::{batch::Batch, print_warning};
+use super::{batch::Batch, warning::print_warning};
 use crate::commands::access::seen_by;
 use ledger::{FileState, Ledger, Sent};
 use recovery::RecoveryCheck;
