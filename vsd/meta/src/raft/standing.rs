@@ -187,13 +187,12 @@ impl StandingGuard {
     /// Whether any of these entries cannot be in the history that this node has committed.
     fn contradicts_any(&self, last_committed: LogId, entries: &[Landmark]) -> bool {
         let own_landmarks = LazyCell::new(|| self.0.state.generation().landmarks());
-        let own_entry = |index: u64| {
-            let logged = self.0.log.reader().forwards_from(index).next().and_then(Result::ok);
-            let logged = logged.as_ref().map(Landmark::from);
-            logged
-                .into_iter()
-                .chain(own_landmarks.iter().copied())
-                .find(|own| own.id.index == index)
+        let contradicts_own = |entry: Landmark| {
+            // Until it is purged behind a snapshot, the log may have entries that were never committed. Those have other ids.
+            let logged = self.0.log.reader().forwards_from(entry.id.index).next();
+            let logged = logged.and_then(Result::ok).filter(|own| own.log_id == entry.id);
+            let mut own = logged.iter().map(Landmark::from).chain(own_landmarks.iter().copied());
+            own.any(|own| entry.contradicts(own))
         };
 
         entries.iter().any(|entry| {
@@ -201,8 +200,7 @@ impl StandingGuard {
             let is_known_command =
                 entry.wall_ms.is_some() && entry.id.index <= last_committed.index;
             entry.contradicts(last_committed.into())
-                || (is_known_command
-                    && own_entry(entry.id.index).is_some_and(|own| entry.contradicts(own)))
+                || (is_known_command && contradicts_own(*entry))
         })
     }
 

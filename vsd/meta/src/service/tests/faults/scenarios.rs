@@ -5,7 +5,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 use vs_core::sync::lock;
 
 use super::{
@@ -220,6 +220,27 @@ async fn a_restored_leader_that_wins_its_term_again_is_noticed() {
     purge_logs_beyond(&cluster, cluster.nodes[witness].applied()).await;
     cluster.start_nodes(&[witness]).await;
     assert_eq!(cluster.settle().await, Outcome::TwoHistoriesReported);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn uncommitted_entries_in_a_log_are_no_second_history() {
+    let (mut cluster, [follower, other, leader]) = start_three().await;
+    let deposed = cluster.nodes[leader].meta().expect("it runs");
+
+    // The leader appends commands that reach nobody, at the indexes that its successor uses too.
+    cluster.cut_power(&[follower, other]).await;
+    for _ in 0..3 {
+        let _ =
+            timeout(Duration::from_millis(50), history::write(&deposed, &cluster.history)).await;
+    }
+    drop(deposed);
+    cluster.cut_power(&[leader]).await;
+
+    cluster.start_nodes(&[follower, other]).await;
+    purge_logs_beyond(&cluster, cluster.nodes[leader].applied() + 5).await;
+    cluster.start_nodes(&[leader]).await;
+    assert_eq!(cluster.settle().await, Outcome::OneHistory);
     cluster.stop().await;
 }
 
