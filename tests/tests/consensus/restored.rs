@@ -3,6 +3,7 @@
 use vs_tests::{
     Cluster,
     line::{must, vsctl},
+    program::vsd,
     storage::Video,
     system_disk::Image,
     wait::poll_slowly,
@@ -47,7 +48,12 @@ fn a_voter_with_an_old_system_disk_waits_for_the_node_that_has_the_upload() {
         listed.err.contains("was rolled back, and does not vote").then_some(())
     });
 
-    cluster.restart(WITNESS);
+    cluster.terminate(RESTORED);
+    let forced =
+        vsd(&["recover", "--force-new-cluster", "--dry-run"], &cluster.node(RESTORED).data_dir());
+    forced.exits(6).says(&["was rolled back", "--from-disks"]);
+
+    cluster.restart_all(&[WITNESS, RESTORED]);
     let _ = cluster.await_leader();
     poll_slowly("the restored node to catch up", || {
         (vsctl(cluster.tools(RESTORED), "ls").code == 0).then_some(())
@@ -81,10 +87,18 @@ fn the_upload_that_a_restored_machine_has_undone_is_reported_and_can_be_rescued(
 
     let forked = &cluster.tools(WITNESS).clone();
     vsctl(forked, "ls").exits(7).says(&["two histories", "do not rejoin"]);
+    cluster.terminate(WITNESS);
+    let rejoin = ["rejoin", majority.endpoint()];
+    cluster.node(WITNESS).vsd(&rejoin).exits(12).says(&["--accept-loss"]);
+    cluster.restart(WITNESS);
+
     let backup = cluster.work_dir().join("other-history").display().to_string();
     must(forked, &format!("backup create {backup} --stale"));
     must(majority, &format!("backup restore {backup} --yes"));
 
-    video.assert_downloads(majority, &[]);
-    later.assert_downloads(majority, &[]);
+    cluster.terminate(WITNESS);
+    cluster.node(WITNESS).vsd(&[&rejoin[..], &["--accept-loss"]].concat()).ok();
+    cluster.restart(WITNESS);
+    video.assert_downloads(forked, &[]);
+    later.assert_downloads(forked, &[]);
 }

@@ -22,6 +22,7 @@ use vsd_cluster::join::{
     setup,
 };
 use vsd_core_engine::{copies::dirs::Copies, storage::Disk};
+use vsd_meta::{raft::offline, service::Standing};
 use vsd_store::storage::{disk::ReadOnlyDisk, topology::Topology};
 
 use super::{
@@ -56,6 +57,9 @@ pub(crate) struct RejoinArgs {
     /// Nodes of its cluster [default: last known members]
     #[arg(value_name = "ADDR", value_delimiter = ',', value_parser = host_port)]
     members: Vec<String>,
+    /// Rejoin even if the node has changes that the cluster has lost
+    #[arg(long)]
+    accept_loss: bool,
     #[command(flatten)]
     flags: ConfigFlags,
 }
@@ -171,7 +175,7 @@ fn suggest_mirror(config: &Config) -> Option<String> {
 pub(crate) async fn rejoin(args: &RejoinArgs) -> Result<(), Failure> {
     let config = args.flags.load()?;
     let owner = FileOwner::of_data_dir(&config);
-    let (previous, node) = rejoin_node(&config, &args.members).await?;
+    let (previous, node) = rejoin_node(&config, &args.members, args.accept_loss).await?;
 
     let done = if node == previous {
         format!("✓ {node} has joined the recovered cluster and kept its chunks")
@@ -185,6 +189,7 @@ pub(crate) async fn rejoin(args: &RejoinArgs) -> Result<(), Failure> {
 pub(super) async fn rejoin_node(
     config: &Config,
     named: &[String],
+    accepts_loss: bool,
 ) -> Result<(NodeId, NodeId), Failure> {
     let root = &config.node.data_dir;
     let members = members_for_rejoin(config, named, MarkerFile::of(config).as_ref())?;
@@ -198,6 +203,17 @@ pub(super) async fn rejoin_node(
     };
 
     let previous = data.identity.node;
+    let standing = offline::read_standing(&data.meta(), data.identity.incarnation);
+    if standing == Some(Standing::Forked) && !accepts_loss {
+        let what = format!(
+            "{previous} has changes that the cluster has lost, and a rejoin would discard them"
+        );
+        return Err(Failure::new(ErrorCode::NotConfirmed, what).hint(
+            "save them as \"Two histories\" in the guide's operate/disaster-recovery.md describes, and then run \
+             `vsd rejoin --accept-loss`",
+        ));
+    }
+
     admitted_in_time(&members, rejoin_cluster(&mut data, config, &members)).await?;
 
     Ok((previous, data.identity.node))

@@ -199,7 +199,8 @@ pub(crate) fn of_nodes(cluster: &v1::ClusterState, members: &[&v1::NodeInfo]) ->
     let mut problems = Vec::new();
     if cluster.leader.is_none() {
         let what = format!("no leader: {} of {} voters are needed", cluster.quorum, cluster.voters);
-        let remedy = "start the nodes that are down; if most are lost: `vsd recover --help`";
+        let remedy = "start the nodes that are down; `vsctl ls` shows what each voter answers; \
+                      if most are lost: `vsd recover --help`";
         problems.push(Problem::failure(Subject::Quorum, what, remedy));
     }
 

@@ -147,12 +147,9 @@ impl RaftLog {
         self.write(batch)
     }
 
-    /// Returns this node's standing. A recovery begins a new incarnation, in which an earlier standing does not count.
+    /// Returns this node's standing in an incarnation.
     pub(crate) fn standing(&self, incarnation: u64) -> Result<Standing, LogError> {
-        match get::<(u64, Standing)>(&self.0.db, STANDING)? {
-            Some((stored_in, standing)) if stored_in == incarnation => Ok(standing),
-            _ => Ok(Standing::Member),
-        }
+        standing(&self.0.db, incarnation)
     }
 
     /// Stores this node's standing. It is durable with the next vote or entry.
@@ -279,6 +276,10 @@ impl OfflineLog {
         LogReader(&self.db)
     }
 
+    pub(crate) fn standing(&self, incarnation: u64) -> Result<Standing, LogError> {
+        standing(&self.db, incarnation)
+    }
+
     /// Returns the node whose log this is, if that is recorded.
     pub(crate) fn owner(&self) -> Option<NodeId> {
         get(&self.db, OWNER).ok().flatten()
@@ -352,6 +353,14 @@ fn last(db: &DB) -> Result<Option<LogId>, LogError> {
     match last.transpose()? {
         Some((key, bytes)) => Ok(Some(decode_entry(&key, &bytes)?.log_id)),
         None => get(db, PURGED),
+    }
+}
+
+/// A recovery begins a new incarnation, in which an earlier standing does not count.
+fn standing(db: &DB, incarnation: u64) -> Result<Standing, LogError> {
+    match get::<(u64, Standing)>(db, STANDING)? {
+        Some((stored_in, standing)) if stored_in == incarnation => Ok(standing),
+        _ => Ok(Standing::Member),
     }
 }
 

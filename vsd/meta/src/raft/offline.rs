@@ -59,7 +59,7 @@ use super::{
     generation::{self, BATCH_ENTRIES, CHECKPOINT, Generation, OfflineState, Pointer, StateError},
     log::{OfflineLog, write_vote},
     snapshot_file::{self, Header, SnapshotInfo},
-    types::{LeaderId, LogEntry, LogId, Membership, RaftId, Vote},
+    types::{LeaderId, LogEntry, LogId, Membership, RaftId, Standing, Vote},
 };
 
 /// The metadata of a stopped node in figures.
@@ -148,6 +148,11 @@ fn voter_sets(members: &openraft::Membership<RaftId, BasicNode>) -> Vec<BTreeSet
 
 fn addresses(members: &openraft::Membership<RaftId, BasicNode>) -> BTreeMap<NodeId, String> {
     members.nodes().map(|(id, node)| (NodeId(*id), node.addr.clone())).collect()
+}
+
+/// The standing of a stopped node in an incarnation, unless its log cannot be read.
+pub fn read_standing(dir: &Path, incarnation: u64) -> Option<Standing> {
+    OfflineLog::read(&dir.join("raft")).ok()?.standing(incarnation).ok()
 }
 
 /// The incarnation of the state in a metadata folder; none when there is no state that can be read.

@@ -47,10 +47,10 @@ pub(crate) fn wall_ms(entry: &LogEntry) -> Option<u64> {
     }
 }
 
-/// Whether a node takes part in Raft. [`super::standing`] decides that.
+/// Whether a node takes part in Raft. `raft/standing.rs` decides that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Standing {
+pub enum Standing {
     Member,
     /// The node has lost entries that it had acknowledged, and does not vote until it has caught up.
     Restored,

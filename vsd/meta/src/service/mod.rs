@@ -37,5 +37,5 @@ pub(crate) mod tests;
 pub use crate::raft::{
     generation::StateRead,
     peers::{PREFACE, PeerError, TLS_PREFACE},
-    types::{MetaError, TWO_HISTORIES_REMEDY},
+    types::{MetaError, Standing, TWO_HISTORIES_REMEDY},
 };

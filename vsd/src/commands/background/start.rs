@@ -272,7 +272,7 @@ async fn join(config: &Config, members: &[String]) -> Result<(), Failure> {
     };
     match data_dir::load_identity(&config.node.data_dir) {
         Ok(known) if is_refusal_of_removed(&refusal, known.node) => {
-            let (previous, node) = rejoin_node(config, members).await?;
+            let (previous, node) = rejoin_node(config, members, false).await?;
             print(&format!("{previous} was removed from this cluster, and rejoins as {node}\n"))
         }
         _ => Err(refusal),

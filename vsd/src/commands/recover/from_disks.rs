@@ -290,7 +290,9 @@ impl Plan {
                 .to_owned(),
             Some(Loss::Witness(rollback)) => rollback.remedy(),
             Some(Loss::OtherVoters) => {
-                format!("start them and run `vsd rejoin`; if they are all lost, {go_on}")
+                format!(
+                    "start them and run `vsd rejoin`; if they are all lost or rolled back too, {go_on}"
+                )
             }
             Some(Loss::AbsentDir(_)) => {
                 format!("mount it and specify all directories; if it is lost, {go_on}")

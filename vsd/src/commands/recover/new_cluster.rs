@@ -4,7 +4,7 @@
 //! Invariants:
 //! - Refused while the nodes that answer have a quorum with this one: then it only has to be
 //!   started.
-//! - Refused if the cluster was recovered from another node already.
+//! - Refused if the cluster was recovered from another node already, or if this node knows that it was rolled back.
 //! - What may be lost is printed before anything changes, and the change is atomic
 //!   ([`offline::force_new_cluster`]).
 
@@ -33,6 +33,7 @@ use vsd_meta::{
         quorum::NodeProbe,
         rebuild::rebuild_state_if_damaged,
     },
+    service::Standing,
     tls::node::NodeTls,
 };
 
@@ -98,6 +99,15 @@ impl RecoveryPlan {
     /// Probes the other nodes, and refuses if there is a quorum.
     fn build(config: &Config, identity: &NodeIdentity, tls: &NodeTls) -> Result<Self, Failure> {
         let meta = config.node.data_dir.join("meta");
+        if offline::read_standing(&meta, identity.incarnation) == Some(Standing::Restored) {
+            let what = format!(
+                "the metadata of {} was rolled back, and its disks may have newer changes",
+                identity.node
+            );
+            return Err(Failure::new(ErrorCode::Conflict, what)
+                .hint("recover another node, or run `vsd recover --from-disks --accept-loss`"));
+        }
+
         let summary = offline::summarize_offline(&meta, identity.node)?;
         let me = PeerIdentity {
             cluster: identity.cluster,
