@@ -84,9 +84,14 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsd extract", "mkdir stopped && cp -r $DATA_DIR/chunks stopped", End::Succeeds),
     ("vsd fsck", STOPPED, End::Succeeds),
     ("vsd inspect superblock", "tar xzf $FIXTURE && cp n1/chunks/00000001.vsb file", End::Succeeds),
+    // Three of four nodes store a chunk, so the first node may have none of a short video.
     (
         "vsd inspect chunk",
-        "HASH=$(vsctl chunk ls -q | head -1); export VSD_NODE_DATA_DIR=$DATA_DIR",
+        "for seconds in $(seq 20); do \
+           HASH=$(vsctl chunk ls -q | head -1); [ -z \"$HASH\" ] || break; \
+           ffmpeg -v error -f lavfi -i testsrc=s=64x64:d=$seconds -pix_fmt yuv420p more-$seconds.mp4; \
+           vsctl upload more-$seconds.mp4; \
+         done; export VSD_NODE_DATA_DIR=$DATA_DIR",
         End::Succeeds,
     ),
     ("vsd snapshot save", STOPPED, End::Succeeds),
