@@ -297,7 +297,10 @@ pub(crate) fn of_disks(node: &v1::NodeInfo, all_dirs: &[DirRecord]) -> Vec<Probl
         // A disk that stays nearly full must not hide the next warning.
         let about = format!("{id} {path} {}", finding.kind().as_str_name());
         let problem = Problem::warning(Subject::Disks, format!("{id}: {what}"), remedy);
-        problems.push(problem.about(about).consequence_if(faults.contains_key(path.as_str())));
+
+        // Lost files do not come back with their disk, so that finding keeps its line.
+        let follows_fault = faults.contains_key(path.as_str()) && finding.kind() != Kind::FilesLost;
+        problems.push(problem.about(about).consequence_if(follows_fault));
     }
     problems
 }
