@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_wire::{StepKind, v1::Step};
 
 use super::steps::StepRow;
@@ -17,7 +17,7 @@ impl Lanes<'_> {
     }
 }
 
-pub(crate) fn draw(about: &str, steps: &[StepRow]) -> Markup {
+pub(crate) fn draw(about: &str, steps: &[StepRow]) -> Html {
     let names = steps.iter().flat_map(|step| step.peer.iter().chain([&step.node]));
     let lanes = Lanes(names.map(String::as_str).collect());
 
@@ -49,7 +49,7 @@ fn heading(part: &str) -> &'static str {
     }
 }
 
-fn row(step: &StepRow, lanes: &Lanes<'_>) -> Markup {
+fn row(step: &StepRow, lanes: &Lanes<'_>) -> Html {
     use StepKind::{
         Ack, Apply, Committed, Done, Durable, Failed, Fenced, Granted, Kill, Refused, Stalled, Vote,
     };

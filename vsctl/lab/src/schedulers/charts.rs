@@ -1,6 +1,6 @@
 //! Draws the buffer and the stalls of the smart and of the naive scheduler side by side.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::text::counted;
 use vsplay_core::{
     clock::Phase,
@@ -84,7 +84,7 @@ impl Playback {
         Self { scheduler, moments, outcome }
     }
 
-    fn chart(&self, scale: &Scale) -> Markup {
+    fn chart(&self, scale: &Scale) -> Html {
         let x = |moment: &Moment| moment.at_s / scale.time_s * WIDTH;
         let y = |moment: &Moment| HEIGHT - moment.buffer_s / scale.buffer_s * HEIGHT;
         let outline: Vec<_> =

@@ -3,7 +3,7 @@
 use std::{io::Write, net::Ipv4Addr};
 
 use axum::{Router, http::header, routing::get};
-use maud::{DOCTYPE, Markup, html};
+use maud::{DOCTYPE, Html, html};
 use tokio::net::TcpListener;
 use vs_core::error::{ErrorCode, Exit, Failure};
 use vsctl_terminal::app::App;
@@ -12,7 +12,7 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; i
 
 pub(crate) struct Page {
     pub name: String,
-    pub(crate) content: Markup,
+    pub(crate) content: Html,
 }
 
 pub(crate) struct Site(TcpListener);
@@ -59,7 +59,7 @@ fn path_of(page: usize) -> String {
     if page == 0 { "/".to_owned() } else { format!("/{page}") }
 }
 
-fn framed(title: &str, pages: &[Page], shown: usize) -> Markup {
+fn framed(title: &str, pages: &[Page], shown: usize) -> Html {
     html! {
         (DOCTYPE)
         html lang="en" {

@@ -87,7 +87,8 @@ impl Request {
         };
 
         let status = if has_created { StatusCode::CREATED } else { StatusCode::OK };
-        ([("lock-token", format!("<{token}>"))], xml::response(status, &lock.0)).into_response()
+        ([("lock-token", format!("<{token}>"))], xml::response(status, &lock.into_string()))
+            .into_response()
     }
 }
 

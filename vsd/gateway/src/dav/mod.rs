@@ -16,7 +16,7 @@ use axum::{
     body::Body,
     extract::State,
     http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header},
-    response::{Html, IntoResponse, Response},
+    response::{self, IntoResponse, Response},
 };
 use maud::{DOCTYPE, html};
 use vs_core::error::{ErrorCode, Failure};
@@ -331,7 +331,7 @@ fn index_page<'a>(
             @for name in files { li { a href=(url_in(path, name)) { (name) } } }
         }
     };
-    Html(page.0).into_response()
+    response::Html(page.into_string()).into_response()
 }
 
 async fn download(

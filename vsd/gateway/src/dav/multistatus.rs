@@ -5,7 +5,7 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use jiff::{Timestamp, fmt::rfc2822::DateTimePrinter};
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::{hash::Hash, text::sanitize};
 use vs_library::folder::FolderPath;
 use vsd_library::videos::files::LibraryFile;
@@ -61,7 +61,7 @@ impl MultiStatus {
         self.add(&url_in(folder, name), name, &properties);
     }
 
-    fn add(&mut self, url: &str, name: &str, properties: &Markup) {
+    fn add(&mut self, url: &str, name: &str, properties: &Html) {
         // XML has no way to write control characters, nor these two.
         let name = sanitize(name).replace(['\u{fffe}', '\u{ffff}'], "_");
         let all = html! {
@@ -75,7 +75,7 @@ impl MultiStatus {
     }
 
     /// Adds a resource, with a status for each group of its properties.
-    pub(super) fn add_statuses(&mut self, url: &str, groups: &[(Markup, StatusCode)]) {
+    pub(super) fn add_statuses(&mut self, url: &str, groups: &[(Html, StatusCode)]) {
         let response = html! {
             D:response {
                 D:href { (url) }
@@ -87,7 +87,7 @@ impl MultiStatus {
                 }
             }
         };
-        self.responses += &response.0;
+        self.responses += &response.into_string();
     }
 }
 

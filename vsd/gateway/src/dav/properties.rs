@@ -5,7 +5,7 @@
 
 use axum::{body::Body, http::StatusCode, response::IntoResponse};
 use jiff::fmt::rfc2822::DateTimeParser;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use roxmltree::Node;
 use vs_library::folder::FolderPath;
 use vsd_base::http::problem::Reply;
@@ -71,7 +71,7 @@ pub(super) async fn patch(inbox: &Inbox, path: &FolderPath, is_file: bool, body:
 }
 
 /// Each property as an empty element, and what is asked for it.
-fn read_changes(text: &str) -> Result<Vec<(Markup, Change)>, vs_core::error::Failure> {
+fn read_changes(text: &str) -> Result<Vec<(Html, Change)>, vs_core::error::Failure> {
     let document = xml::parse(text, "propertyupdate")?;
 
     let mut changes = Vec::new();
@@ -85,9 +85,9 @@ fn read_changes(text: &str) -> Result<Vec<(Markup, Change)>, vs_core::error::Fai
     Ok(changes)
 }
 
-fn empty_element(property: Node<'_, '_>) -> Markup {
+fn empty_element(property: Node<'_, '_>) -> Html {
     // The parser has checked that the name is one of XML.
     let name = property.tag_name();
     let namespace = html! { (name.namespace().unwrap_or_default()) };
-    PreEscaped(format!("<{} xmlns=\"{}\"/>", name.name(), namespace.0))
+    Html::from_already_escaped(format!("<{} xmlns=\"{}\"/>", name.name(), namespace.into_string()))
 }

@@ -40,7 +40,7 @@ pub(crate) async fn add_banner(
     let page = to_bytes(body, usize::MAX).await.unwrap_or_default();
     let filled = page
         .split_at_checked(offset)
-        .map(|(before, after)| [before, banner.0.as_bytes(), after].concat());
+        .map(|(before, after)| [before, banner.into_string().as_bytes(), after].concat());
     head.headers.remove(header::CONTENT_LENGTH);
     Response::from_parts(head, Body::from(filled.unwrap_or_default()))
 }

@@ -2,7 +2,7 @@
 //! consensus and the jobs. It needs no quorum.
 
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::text::copies_on_disks;
 use vs_core::{id::JobId, text::counted, unit::human_bytes};
 use vs_json::{
@@ -68,7 +68,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
 }
 
 /// What `vsctl doctor` finds in the cluster and on this node, failures first.
-fn findings(mut checks: Vec<v1::Check>) -> Markup {
+fn findings(mut checks: Vec<v1::Check>) -> Html {
     checks.retain(|check| CheckStatus::from_name(&check.status) != CheckStatus::Ok);
     checks.sort_by_key(|check| CheckStatus::from_name(&check.status) != CheckStatus::Failed);
 
@@ -88,18 +88,18 @@ fn findings(mut checks: Vec<v1::Check>) -> Markup {
     }
 }
 
-fn tile(name: &str, figure: &str, detail: &str) -> Markup {
+fn tile(name: &str, figure: &str, detail: &str) -> Html {
     html! { .panel { p.muted { (name) } strong { (figure) } p.muted { (detail) } } }
 }
 
-fn videos_tile(status: &v1::StatusResponse) -> Markup {
+fn videos_tile(status: &v1::StatusResponse) -> Html {
     let counts = status.videos_by_status.iter();
     let listed = counts.filter(|(name, _)| *name != VideoStatus::Trashed.name());
     let videos: u64 = listed.map(|(_, count)| count).sum();
     tile("Videos", &videos.to_string(), &human_bytes(status.logical_bytes))
 }
 
-fn consensus_tile(cluster: &v1::ClusterState) -> Markup {
+fn consensus_tile(cluster: &v1::ClusterState) -> Html {
     let leader = match cluster.leader {
         Some(leader) => format!("Leader: {}", node_name(leader)),
         None => "No leader".to_owned(),
@@ -107,7 +107,7 @@ fn consensus_tile(cluster: &v1::ClusterState) -> Markup {
     tile("Consensus", &leader, &format!("term {} · {}", cluster.term, fault_tolerance(cluster)))
 }
 
-fn usage_tile(status: &v1::StatusResponse) -> Markup {
+fn usage_tile(status: &v1::StatusResponse) -> Html {
     let note = match status.space.and_then(|space| space.room_bytes) {
         Some(room) => format!("{} more video fits", human_bytes(room)),
         None => "across all machines".to_owned(),
@@ -115,7 +115,7 @@ fn usage_tile(status: &v1::StatusResponse) -> Markup {
     tile("Disk usage", &human_bytes(status.physical_bytes), &note)
 }
 
-fn survival_tile(status: &v1::StatusResponse) -> Markup {
+fn survival_tile(status: &v1::StatusResponse) -> Html {
     let Some(losses) = status.survivable_losses else { return html! {} };
     if let Some(copies) = vs_wire::disk_copies(&status.nodes).map(u64::from)
         && status.videos_at_risk == 0
@@ -134,7 +134,7 @@ fn survival_tile(status: &v1::StatusResponse) -> Markup {
     tile("Redundancy", &counted(losses, "node"), &note)
 }
 
-fn chunks_tile(repair: Option<&v1::RepairStatusResponse>) -> Markup {
+fn chunks_tile(repair: Option<&v1::RepairStatusResponse>) -> Html {
     let Some(repair) = repair else {
         return tile("Chunks", "Unknown", "the leader is not responding");
     };
@@ -147,7 +147,7 @@ fn chunks_tile(repair: Option<&v1::RepairStatusResponse>) -> Markup {
     tile("Chunks", &figure, &format!("repair is {}", repair.state))
 }
 
-fn table(title: &str, headings: &[&str], rows: impl ExactSizeIterator<Item = Markup>) -> Markup {
+fn table(title: &str, headings: &[&str], rows: impl ExactSizeIterator<Item = Html>) -> Html {
     html! {
         h2 { (title) }
         .panel.scroll tabindex="0" {
@@ -163,11 +163,11 @@ fn table(title: &str, headings: &[&str], rows: impl ExactSizeIterator<Item = Mar
     }
 }
 
-fn name_and_state(name: String, state: &str) -> Markup {
+fn name_and_state(name: String, state: &str) -> Html {
     html! { td { (name) } td { span.badge data-state=(state) { (state) } } }
 }
 
-fn node(node: &v1::NodeInfo) -> Markup {
+fn node(node: &v1::NodeInfo) -> Html {
     html! {
         (name_and_state(node_name(node.id), &node.state))
         td {
@@ -182,7 +182,7 @@ fn node(node: &v1::NodeInfo) -> Markup {
     }
 }
 
-fn disk(row: &DiskRow) -> Markup {
+fn disk(row: &DiskRow) -> Html {
     let count = |count: Option<u64>| count.map(|count| count.to_string());
     html! {
         (name_and_state(row.path.clone(), row.state))
@@ -193,14 +193,14 @@ fn disk(row: &DiskRow) -> Markup {
     }
 }
 
-fn member(member: &v1::Member) -> Markup {
+fn member(member: &v1::Member) -> Html {
     html! {
         (name_and_state(node_name(member.id), &member.state))
         @for figure in [member.term, member.commit, member.applied, member.lag] { td { (figure) } }
     }
 }
 
-fn job(job: &v1::Job) -> Markup {
+fn job(job: &v1::Job) -> Html {
     html! {
         (name_and_state(JobId(job.id).to_string(), &job.state))
         td { progress aria-label="Done" value=(job.bytes_done) max=(job.bytes_total.max(1)) {} }

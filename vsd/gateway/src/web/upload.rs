@@ -5,7 +5,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Redirect},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_library::files::litter::{PREVIEW_FOLDERS, VOLUME_FOLDERS};
@@ -88,7 +88,7 @@ fn progress(call: &Call, session: v1::Session) -> Reply {
     }
 }
 
-fn form(call: &Call, folder: Markup) -> Markup {
+fn form(call: &Call, folder: Html) -> Html {
     html! {
         form #upload.fields method="post" action="/upload" enctype="multipart/form-data"
             data-account=[call.caller.holder().map(|holder| &holder.account.name)] {

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::error::Failure;
 use vs_library::age::AGE_MAX;
 use vs_wire::v1;
@@ -30,7 +30,7 @@ impl<'a> AgeFields<'a> {
         Self { age: form.age.clone(), ticked: &form.unrated_folder, typed: &form.unrated_in }
     }
 
-    pub(super) fn markup(&self, tickable: &[String]) -> Markup {
+    pub(super) fn markup(&self, tickable: &[String]) -> Html {
         html! {
             .age-limit.fields {
                 label {
@@ -59,7 +59,7 @@ pub(super) async fn notes_on_old_limits(
     gateway: &Gateway,
     call: &Call,
     people: &[v1::Account],
-) -> Result<Markup, Failure> {
+) -> Result<Html, Failure> {
     let mut notes = Vec::new();
     for person in people {
         if person.age_limit.is_some() && person.unrated_in.is_none() {
@@ -72,7 +72,7 @@ pub(super) async fn notes_on_old_limits(
     Ok(html! { @for note in notes { (note) } })
 }
 
-fn note_on_old_limit(person: &v1::Account, clips: &[v1::Video]) -> Markup {
+fn note_on_old_limit(person: &v1::Account, clips: &[v1::Video]) -> Html {
     html! {
         .note role="status" {
             p {

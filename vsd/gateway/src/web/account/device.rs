@@ -7,7 +7,7 @@ use axum::{
     http::{HeaderMap, header},
     response::{AppendHeaders, IntoResponse, Redirect, Response},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::error::Failure;
@@ -145,7 +145,7 @@ pub(crate) async fn code_page(
     Ok((NOT_STORED, page).into_response())
 }
 
-fn instructions(site: &str, code: Code) -> Markup {
+fn instructions(site: &str, code: Code) -> Html {
     let address = format!("{site}/code");
     html! {
         .steps data-waiting {
@@ -166,7 +166,7 @@ pub(crate) async fn approval_page(
     Params(form): Params<Approval>,
 ) -> Reply {
     if form.code.is_empty() {
-        return Ok(ask_for_code(&call, "", Markup::default()));
+        return Ok(ask_for_code(&call, "", Html::default()));
     }
 
     let request =
@@ -197,7 +197,7 @@ pub(crate) async fn approval_page(
 }
 
 /// A TV is for the whole household, so an admin can add the others to it.
-async fn account_field(gateway: &Gateway, call: &Call, own: &str) -> Result<Markup, Failure> {
+async fn account_field(gateway: &Gateway, call: &Call, own: &str) -> Result<Html, Failure> {
     if !call.caller.has(Scope::Admin) {
         return Ok(html! { p { "It will be logged in as " b { (own) } "." } });
     }
@@ -217,7 +217,7 @@ async fn account_field(gateway: &Gateway, call: &Call, own: &str) -> Result<Mark
     })
 }
 
-fn rights_fields(is_app: bool) -> Markup {
+fn rights_fields(is_app: bool) -> Html {
     let all = if is_app {
         "Watch and download everything, including private videos"
     } else {
@@ -268,7 +268,7 @@ pub(crate) async fn approve(
     }
 }
 
-fn ask_for_code(call: &Call, typed: &str, note: Markup) -> Response {
+fn ask_for_code(call: &Call, typed: &str, note: Html) -> Response {
     let content = html! {
         (note)
         form.fields method="get" action="/code" {

@@ -5,7 +5,7 @@ use axum::{
     http::Uri,
     response::{IntoResponse, Redirect},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_wire::{TokenKind, TokenStatus, v1};
@@ -53,7 +53,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     Ok(Frame::titled("Devices").narrow(&call, content))
 }
 
-pub(super) fn line_of(login: &v1::TokenInfo) -> Markup {
+pub(super) fn line_of(login: &v1::TokenInfo) -> Html {
     let action = if login.kind() == TokenKind::AppPassword { "Revoke" } else { "Log out" };
     html! {
         li {

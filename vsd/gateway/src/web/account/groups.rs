@@ -4,7 +4,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Redirect, Response},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::{error::Failure, text::counted};
@@ -89,7 +89,7 @@ pub(crate) async fn page(
 ) -> Reply {
     let form = current_form(&gateway, &call, &name).await?;
     let people = gateway.access.list_accounts().await?;
-    Ok(show(&call, &form, &people, Markup::default()))
+    Ok(show(&call, &form, &people, Html::default()))
 }
 
 async fn current_form(gateway: &Gateway, call: &Call, name: &str) -> Result<GroupForm, Failure> {
@@ -100,7 +100,7 @@ async fn current_form(gateway: &Gateway, call: &Call, name: &str) -> Result<Grou
         .ok_or_else(|| not_found("such group"))
 }
 
-fn show(call: &Call, form: &GroupForm, people: &[v1::Account], note: Markup) -> Response {
+fn show(call: &Call, form: &GroupForm, people: &[v1::Account], note: Html) -> Response {
     Frame::titled(&format!("Group {}", form.name))
         .narrow(call, html! { (note) (group_form(form, people)) })
 }
@@ -148,7 +148,7 @@ pub(crate) async fn change(
 }
 
 /// The groups, and the form that adds one.
-pub(super) fn section(groups: &[v1::Group], people: &[v1::Account]) -> Markup {
+pub(super) fn section(groups: &[v1::Group], people: &[v1::Account]) -> Html {
     html! {
         h2 #groups { "Groups" }
         p.muted { "Videos and folders shared with a group are visible to all current and future members." }
@@ -172,7 +172,7 @@ pub(super) fn section(groups: &[v1::Group], people: &[v1::Account]) -> Markup {
     }
 }
 
-fn group_form(group: &GroupForm, people: &[v1::Account]) -> Markup {
+fn group_form(group: &GroupForm, people: &[v1::Account]) -> Html {
     let is_of_provider = group.name.starts_with(PROVIDER_PREFIX);
     html! {
         form.fields method="post" action="/people/groups" {
@@ -192,7 +192,7 @@ fn group_form(group: &GroupForm, people: &[v1::Account]) -> Markup {
     }
 }
 
-fn member_fields(members: &[String], people: &[v1::Account]) -> Markup {
+fn member_fields(members: &[String], people: &[v1::Account]) -> Html {
     html! {
         fieldset.audience {
             legend { "Members" }

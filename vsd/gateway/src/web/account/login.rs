@@ -7,7 +7,7 @@ use axum::{
     http::{HeaderMap, header},
     response::{IntoResponse, Redirect, Response},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{error::Failure, token::Secret};
@@ -112,7 +112,7 @@ pub(crate) async fn logout(State(gateway): Shared, call: Call) -> Reply {
 }
 
 /// What a page shows in place of its password fields on a connection that others can read. `path` is its own.
-pub(super) fn tls_link(gateway: &Gateway, call: &Call, path: &str) -> Markup {
+pub(super) fn tls_link(gateway: &Gateway, call: &Call, path: &str) -> Html {
     let base = gateway.access.web_address.confidential_base(call);
     html! {
         p.muted #tls {
@@ -130,7 +130,7 @@ pub(super) fn show_failure(gateway: &Gateway, call: &Call, failure: Failure) -> 
     form_again(failure, |note| show(gateway, call, &LoginForm::default(), note))
 }
 
-fn show(gateway: &Gateway, call: &Call, form: &LoginForm, note: Markup) -> Response {
+fn show(gateway: &Gateway, call: &Call, form: &LoginForm, note: Html) -> Response {
     let provider = gateway.access.logins.provider.as_ref();
     let is_open = registration_in(&gateway.meta().local().view()) == Ok(Registration::Open);
     // Back leads here after a log-in, which must not look like its end.

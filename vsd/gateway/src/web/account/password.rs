@@ -1,7 +1,7 @@
 //! Choosing a password: by an invitation, or in place of the current one.
 
 use axum::{extract::State, http::HeaderMap, response::Response};
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{
@@ -63,7 +63,7 @@ pub(crate) async fn welcome(State(gateway): Shared, call: Call, InPath(secret): 
     let invitation = Invitation::find(gateway.meta(), &secret).await?;
     let name = &invitation.account.name;
     if call.is_confidential {
-        return Ok(show_welcome(&call, name, Markup::default()));
+        return Ok(show_welcome(&call, name, Html::default()));
     }
 
     let content = html! {
@@ -107,7 +107,7 @@ pub(crate) async fn accept(
     })
 }
 
-fn show_welcome(call: &Call, name: &str, note: Markup) -> Response {
+fn show_welcome(call: &Call, name: &str, note: Html) -> Response {
     let content = html! {
         form.fields.login method="post" {
             h1 { "Welcome" }
@@ -137,7 +137,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
             Frame::titled("Change password").narrow(&call, tls_link(&gateway, &call, "/password"))
         );
     }
-    Ok(show_change(&call, Markup::default()))
+    Ok(show_change(&call, Html::default()))
 }
 
 pub(crate) async fn change(
@@ -173,7 +173,7 @@ pub(crate) async fn change(
     Ok(Frame::titled("Password changed").narrow(&call, content))
 }
 
-fn show_change(call: &Call, note: Markup) -> Response {
+fn show_change(call: &Call, note: Html) -> Response {
     let content = html! {
         form.fields.login method="post" {
             h1 { "Change password" }
@@ -188,7 +188,7 @@ fn show_change(call: &Call, note: Markup) -> Response {
     Frame::titled("Change password").around(call, content)
 }
 
-pub(super) fn new_password_fields(button: &str) -> Markup {
+pub(super) fn new_password_fields(button: &str) -> Html {
     let least = PASSWORD_CHARS.start();
     html! {
         label {

@@ -6,7 +6,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Redirect, Response},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{
@@ -62,7 +62,7 @@ struct Household {
     groups: Vec<v1::Group>,
     /// The folders that can be ticked.
     folders: Vec<String>,
-    notes_on_old_limits: Markup,
+    notes_on_old_limits: Html,
 }
 
 #[derive(Default, Deserialize, JsonSchema)]
@@ -163,7 +163,7 @@ async fn apply(
             let saved = save(gateway, call, form, before).await?;
             invite(gateway, call, name, saved_note(&saved.name, &saved.warnings)).await
         }
-        PersonAction::Invite => invite(gateway, call, name, Markup::default()).await,
+        PersonAction::Invite => invite(gateway, call, name, Html::default()).await,
         PersonAction::Remove => remove(gateway, call, form).await,
         PersonAction::Save => {
             let saved = save(gateway, call, form, before).await?;
@@ -221,11 +221,11 @@ async fn remove(gateway: &Gateway, call: &Call, form: &PersonForm) -> Result<Res
     Ok(show(call, &household(gateway, call).await?, None, notes(&removed.warnings)))
 }
 
-fn saved_note(name: &str, warnings: &[String]) -> Markup {
+fn saved_note(name: &str, warnings: &[String]) -> Html {
     html! { p.note #saved role="status" { "The changes to " (name) " were saved." } (notes(warnings)) }
 }
 
-fn notes(warnings: &[String]) -> Markup {
+fn notes(warnings: &[String]) -> Html {
     html! { @for warning in warnings { p.note role="status" { (warning) "." } } }
 }
 
@@ -233,7 +233,7 @@ async fn invite(
     gateway: &Gateway,
     call: &Call,
     name: &str,
-    note: Markup,
+    note: Html,
 ) -> Result<Response, Failure> {
     let grant = Grant::Invitation(v1::InvitationGrant { account: name.to_owned() });
     let lifetime = Some(INVITATION_LIFETIME);
@@ -262,7 +262,7 @@ async fn invite(
 }
 
 /// `typed` is a form that has failed, whose values are shown again.
-fn show(call: &Call, household: &Household, typed: Option<&PersonForm>, note: Markup) -> Response {
+fn show(call: &Call, household: &Household, typed: Option<&PersonForm>, note: Html) -> Response {
     let empty = PersonForm::of(&v1::Account::default());
     let (new, edited) = match typed {
         Some(form) if form.action == PersonAction::Add => (form, None),
@@ -290,7 +290,7 @@ fn show(call: &Call, household: &Household, typed: Option<&PersonForm>, note: Ma
 }
 
 /// The role of a person, and the limits on what they see.
-fn rights_fields(form: &PersonForm, tickable: &[String]) -> Markup {
+fn rights_fields(form: &PersonForm, tickable: &[String]) -> Html {
     html! {
         (role_field(form.role.as_deref().unwrap_or_default()))
         (reach_fields(form.reach == Some(Reach::Limited), tickable, &form.folder, &form.only))
@@ -298,7 +298,7 @@ fn rights_fields(form: &PersonForm, tickable: &[String]) -> Markup {
     }
 }
 
-fn person_form(person: &v1::Account, typed: Option<&PersonForm>, tickable: &[String]) -> Markup {
+fn person_form(person: &v1::Account, typed: Option<&PersonForm>, tickable: &[String]) -> Html {
     let current = PersonForm::of(person);
     let form = match typed {
         Some(typed) if typed.action != PersonAction::Remove => typed.rebased_on(&current),
@@ -345,7 +345,7 @@ fn person_form(person: &v1::Account, typed: Option<&PersonForm>, tickable: &[Str
     }
 }
 
-fn reach_fields(is_limited: bool, tickable: &[String], ticked: &[String], typed: &str) -> Markup {
+fn reach_fields(is_limited: bool, tickable: &[String], ticked: &[String], typed: &str) -> Html {
     html! {
         fieldset.audience {
             legend { "What they can see" }
@@ -368,7 +368,7 @@ fn reach_fields(is_limited: bool, tickable: &[String], ticked: &[String], typed:
     }
 }
 
-fn role_field(current: &str) -> Markup {
+fn role_field(current: &str) -> Html {
     html! {
         label {
             "Role"

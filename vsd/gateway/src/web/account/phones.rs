@@ -7,7 +7,7 @@ use axum::{
     http::header,
     response::{IntoResponse, Redirect},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::text::{counted, fold};
@@ -98,7 +98,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
 }
 
 /// Lists the files that a phone has sent, and that the library does not keep.
-fn removed_files(phone: &v1::Phone) -> Markup {
+fn removed_files(phone: &v1::Phone) -> Html {
     let unnamed = phone.removed_count.saturating_sub(phone.removed_paths.len() as u64);
     html! {
         details {
@@ -113,7 +113,7 @@ fn ago(wall_time_ms: u64) -> String {
     span(Duration::from_millis(wall_ms().saturating_sub(wall_time_ms))) + " ago"
 }
 
-fn report_line(verb: &str, report: Option<&v1::PhoneReport>) -> Markup {
+fn report_line(verb: &str, report: Option<&v1::PhoneReport>) -> Html {
     html! {
         @if let Some(report) = report {
             p.note { bdi { (report.path) } " was " (verb) " " (ago(report.at_ms)) ": " (with_code(&report.what)) "." }
@@ -121,7 +121,7 @@ fn report_line(verb: &str, report: Option<&v1::PhoneReport>) -> Markup {
     }
 }
 
-fn line_of(phone: &v1::Phone) -> Markup {
+fn line_of(phone: &v1::Phone) -> Html {
     html! {
         li {
             div {

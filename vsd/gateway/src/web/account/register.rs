@@ -1,7 +1,7 @@
 //! The page on which people create their own accounts, while registration is open.
 
 use axum::{extract::State, http::HeaderMap, response::Response};
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vsd_access::{passwords::open_browser_session, registration::check_may_register};
@@ -34,7 +34,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
         return Ok(Frame::titled("Create an account")
             .narrow(&call, tls_link(&gateway, &call, "/register")));
     }
-    Ok(show(&call, "", Markup::default()))
+    Ok(show(&call, "", Html::default()))
 }
 
 pub(crate) async fn register(
@@ -59,7 +59,7 @@ pub(crate) async fn register(
     })
 }
 
-fn show(call: &Call, name: &str, note: Markup) -> Response {
+fn show(call: &Call, name: &str, note: Html) -> Response {
     let content = html! {
         form.fields.login method="post" {
             h1 { "Create an account" }

@@ -5,7 +5,7 @@ use axum::{
     http::{HeaderMap, header},
     response::{AppendHeaders, IntoResponse, Redirect, Response},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{error::Failure, token::Secret};
@@ -68,7 +68,7 @@ pub(crate) async fn switch(
         );
     };
     if seat.has_pin() && form.pin.is_none() {
-        return Ok(ask_for_pin(&call, seat, Markup::default()));
+        return Ok(ask_for_pin(&call, seat, Html::default()));
     }
 
     Ok(match gateway.access.unlock_seat(&call, seat, &form.pin.unwrap_or_default()).await {
@@ -94,7 +94,7 @@ pub(super) async fn admit(
         .into_response())
 }
 
-pub(super) fn pin_field(label: &str, is_required: bool) -> Markup {
+pub(super) fn pin_field(label: &str, is_required: bool) -> Html {
     let (least, most) = PIN_DIGITS.into_inner();
     html! {
         label {
@@ -116,7 +116,7 @@ fn seated(call: &Call, seat: &Seat, secret: Secret, next: &str) -> Response {
     ([(header::SET_COOKIE, cookie)], Redirect::to(on_this_site(next))).into_response()
 }
 
-fn ask_for_pin(call: &Call, seat: &Seat, note: Markup) -> Response {
+fn ask_for_pin(call: &Call, seat: &Seat, note: Html) -> Response {
     let content = html! {
         form.fields.login method="post" action="/who" {
             h1 dir="auto" { (seat.account.shown_name()) }

@@ -6,7 +6,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Redirect},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::{natural::NaturalKey, unit::format_length};
 use vs_library::{naming::VideoKind, watching::is_begun};
 use vs_wire::v1::{self, Consistency, Shelf, VideoStatus};
@@ -100,7 +100,7 @@ impl<'a> Cuts<'a> {
         Self { all, parts }
     }
 
-    fn buttons(&self, call: &Call, film: &v1::Video) -> Markup {
+    fn buttons(&self, call: &Call, film: &v1::Video) -> Html {
         let begun = self.all.iter().find(|cut| is_begun(cut.position_ms, cut.duration_ms));
         let unwatched = self.parts.iter().find(|part| !part.watched);
         let first = self.parts[0];

@@ -1,6 +1,6 @@
 //! What the pages of a film and of a series share: backdrop, poster, plot, buttons and cast.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_library::artwork::PictureRole;
 use vs_wire::v1;
 use vsd_base::call::Call;
@@ -28,11 +28,11 @@ pub(super) struct Hero<'a> {
     pub(super) about: &'a v1::About,
     /// The wall that the genre links lead to.
     pub(super) wall: Wall,
-    pub(super) buttons: Markup,
+    pub(super) buttons: Html,
 }
 
 impl Hero<'_> {
-    pub(super) fn markup(&self, call: &Call) -> Markup {
+    pub(super) fn markup(&self, call: &Call) -> Html {
         let about = self.about;
         let facts =
             self.facts.iter().cloned().chain(about.age_rating.clone()).chain(about.rating());
@@ -62,16 +62,16 @@ impl Hero<'_> {
 }
 
 /// The one main button. It has the focus, so that OK on a remote plays.
-pub(super) fn play_button(url: &str, label: &str) -> Markup {
+pub(super) fn play_button(url: &str, label: &str) -> Html {
     html! { a.button.primary.play href=(url) autofocus { (label) } }
 }
 
-pub(super) fn start_over_button(call: &Call, video: &str) -> Markup {
+pub(super) fn start_over_button(call: &Call, video: &str) -> Html {
     html! { a.button href=(urls::watch_page_at(call, video, 0)) { "Start over" } }
 }
 
 /// The button that sets or removes the mark. `fields` say of what, and `back` is this page.
-pub(super) fn mark_button(is_watched: bool, fields: &[(&str, &str)], back: &str) -> Markup {
+pub(super) fn mark_button(is_watched: bool, fields: &[(&str, &str)], back: &str) -> Html {
     let (action, label) = if is_watched {
         ("unwatched", "Mark as not watched")
     } else {
@@ -87,7 +87,7 @@ pub(super) fn mark_button(is_watched: bool, fields: &[(&str, &str)], back: &str)
 }
 
 /// Editions or extras, if there are any.
-pub(super) fn related(call: &Call, heading: &str, videos: &[&v1::Video]) -> Markup {
+pub(super) fn related(call: &Call, heading: &str, videos: &[&v1::Video]) -> Html {
     html! {
         @if !videos.is_empty() {
             h2 { (heading) }
@@ -97,7 +97,7 @@ pub(super) fn related(call: &Call, heading: &str, videos: &[&v1::Video]) -> Mark
 }
 
 /// The directors and the actors, each as a link to what else they are in.
-pub(super) fn people(about: &v1::About) -> Markup {
+pub(super) fn people(about: &v1::About) -> Html {
     let directors = about.directors.iter().map(|name| (name, "Director"));
     let actors = about.cast.iter().map(|actor| (&actor.name, actor.role.as_str()));
     let people: Vec<_> = directors.chain(actors).take(CAST_MAX).collect();

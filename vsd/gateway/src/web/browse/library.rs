@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_wire::v1::{self, Consistency, Shelf};
@@ -184,7 +184,7 @@ async fn all_videos(gateway: &Gateway, call: &Call, params: &LibraryParams) -> R
     Ok(Frame { search: &params.q, ..Frame::titled(title) }.around(call, content))
 }
 
-fn empty_trash_button(params: &LibraryParams) -> Markup {
+fn empty_trash_button(params: &LibraryParams) -> Html {
     html! {
         form method="post" action="/selection" {
             input type="hidden" name="back" value=(params.url());
@@ -194,7 +194,7 @@ fn empty_trash_button(params: &LibraryParams) -> Markup {
 }
 
 /// The tabs for the order, and for whoever uploads one for their own videos.
-fn orders(call: &Call, params: &LibraryParams) -> Markup {
+fn orders(call: &Call, params: &LibraryParams) -> Html {
     let first_page = LibraryParams { page: None, ..params.clone() };
     let uploader = if call.caller.has(Scope::Upload) { call.caller.holder() } else { None };
     html! {
@@ -214,7 +214,7 @@ fn orders(call: &Call, params: &LibraryParams) -> Markup {
     }
 }
 
-fn why_empty(call: &Call, params: &LibraryParams) -> Markup {
+fn why_empty(call: &Call, params: &LibraryParams) -> Html {
     html! {
         .empty {
             @if !params.q.is_empty() {

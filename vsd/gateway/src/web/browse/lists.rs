@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_library::{dates::period::Period, folder::FolderPath};
@@ -165,7 +165,7 @@ impl List<'_> {
 }
 
 /// Links to the folders around this one.
-fn way_to(folder: &FolderPath) -> Markup {
+fn way_to(folder: &FolderPath) -> Html {
     let mut around = Vec::new();
     let mut parent = folder.parent();
     while !parent.is_top() {
@@ -183,7 +183,7 @@ fn way_to(folder: &FolderPath) -> Markup {
     }
 }
 
-fn folder_buttons(folder: &FolderPath, may_edit: bool) -> Markup {
+fn folder_buttons(folder: &FolderPath, may_edit: bool) -> Html {
     let url = |path| with_query(path, &[("folder", folder.as_str())]);
     html! {
         a.button href=(url("/share")) { "Share" }

@@ -1,7 +1,7 @@
 //! The page of one playlist, which is also that of a link to it.
 
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{text::counted, unit::format_length};
@@ -95,7 +95,7 @@ pub(crate) async fn page(
     Ok(Frame { head, ..Frame::titled(&playlist.name) }.around(&call, content))
 }
 
-fn owner_buttons(call: &Call, playlist: &v1::Playlist) -> Markup {
+fn owner_buttons(call: &Call, playlist: &v1::Playlist) -> Html {
     let may_share =
         playlist.is_own && playlist.kind() == PlaylistKind::Named && call.caller.has(Scope::Upload);
     html! {

@@ -1,6 +1,6 @@
 //! The matches of a search, each with its moments.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_wire::v1::{self, Consistency};
 use vsd_base::{call::Call, http::problem::Reply};
 use vsd_library::videos::equal_files::Coverage;
@@ -78,7 +78,7 @@ fn url(text: &str, seen: bool, offset: u64) -> String {
     with_query("/", &pairs)
 }
 
-fn tabs(text: &str, seen: bool) -> Markup {
+fn tabs(text: &str, seen: bool) -> Html {
     html! {
         nav.tabs aria-label="Where to search" {
             @for (label, is_seen) in [("Words", false), ("Pictures", true)] {

@@ -1,6 +1,6 @@
 //! A list in sections, such as months or seasons.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_wire::v1;
 
 use crate::web::parts::cards::Cards;
@@ -11,7 +11,7 @@ pub(super) fn sections<'a>(
     listed: &'a v1::BrowseResponse,
     label: &str,
     heading: fn(&v1::Video) -> String,
-) -> Markup {
+) -> Html {
     let videos: Vec<_> = listed.videos().collect();
     let sections: Vec<_> = videos.chunk_by(|a, b| heading(a) == heading(b)).enumerate().collect();
 

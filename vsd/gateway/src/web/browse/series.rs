@@ -1,6 +1,6 @@
 //! The page of a series.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::error::Failure;
 use vs_library::{folder::FolderPath, naming::season_of_folder, watching::is_begun};
 use vs_wire::v1::{self, Consistency, Shelf};
@@ -92,7 +92,7 @@ async fn detail_of(gateway: &Gateway, call: &Call, id: &str) -> Result<v1::Video
     gateway.library().detail(&call.caller, id, Consistency::Stale).await
 }
 
-fn buttons(call: &Call, series: &v1::Series, next: Option<&v1::Video>) -> Markup {
+fn buttons(call: &Call, series: &v1::Series, next: Option<&v1::Video>) -> Html {
     let play =
         |id: &str, label: &str| play_button(&urls::play(call, id, ClipList::default()), label);
     let is_watched = series.watched == series.episodes;

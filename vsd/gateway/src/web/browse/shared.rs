@@ -1,7 +1,7 @@
 //! The page of a link to a folder: a timeline of its clips, or its subfolders and videos.
 
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{
@@ -109,7 +109,7 @@ async fn count_clips(gateway: &Gateway, call: &Call) -> Result<u64, Failure> {
     Ok(read_list(gateway, call, v1::BrowseRequest::of(v1::Shelf::Clips, "", 1)).await?.total)
 }
 
-fn tabs(is_timeline: bool) -> Markup {
+fn tabs(is_timeline: bool) -> Html {
     html! {
         nav.tabs.views aria-label="View" {
             a href="?timeline=true" aria-current=[is_timeline.then_some("page")] { "Timeline" }
@@ -118,6 +118,6 @@ fn tabs(is_timeline: bool) -> Markup {
     }
 }
 
-fn way_back(call: &Call, parent: &FolderPath) -> Markup {
+fn way_back(call: &Call, parent: &FolderPath) -> Html {
     html! { p.crumbs { a href=(urls::folder_page_for(call, parent)) { (parent.name()) } } }
 }

@@ -2,9 +2,9 @@
 
 use axum::{
     extract::State,
-    response::{Html, IntoResponse},
+    response::{self, IntoResponse},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_library::{artwork::PictureRole, naming::VideoKind};
@@ -57,10 +57,10 @@ pub(crate) async fn links(
             }
         }
     };
-    Ok(Html(links.0).into_response())
+    Ok(response::Html(links.into_string()).into_response())
 }
 
-fn series_link(call: &Call, series: &v1::Series) -> Markup {
+fn series_link(call: &Call, series: &v1::Series) -> Html {
     let picture = urls::picture(call, &series.cover, PictureRole::Poster);
     link(
         &urls::series_page(&series.name),
@@ -70,7 +70,7 @@ fn series_link(call: &Call, series: &v1::Series) -> Markup {
     )
 }
 
-fn video_link(call: &Call, video: &v1::Video) -> Markup {
+fn video_link(call: &Call, video: &v1::Video) -> Html {
     let is_film = video.video_kind() == VideoKind::Film;
     let role = if is_film { PictureRole::Poster } else { PictureRole::Still };
     let (url, note) = match &video.best_moment {
@@ -86,7 +86,7 @@ fn video_link(call: &Call, video: &v1::Video) -> Markup {
     link(&url, &urls::picture(call, &video.id, role), &video.title, &note)
 }
 
-fn link(url: &str, picture: &str, title: &str, note: &str) -> Markup {
+fn link(url: &str, picture: &str, title: &str, note: &str) -> Html {
     html! {
         a href=(url) {
             span.picture { img src=(picture) alt=""; }

@@ -2,7 +2,7 @@
 //!
 //! A page is a slice of one list. `assets/timeline.js` joins the slices while somebody scrolls.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
 use vs_library::dates::{
     calendar::{CalendarDay, month_name},
@@ -63,12 +63,12 @@ impl<'a> Slice<'a> {
     }
 
     /// The script that the page needs in its head.
-    pub(super) fn script() -> Markup {
+    pub(super) fn script() -> Html {
         html! { script type="module" src=(asset_url("timeline.js")) {} }
     }
 
     /// `intro` stands between the index of the years and the clips.
-    pub(super) fn markup(&self, call: &Call, title: &str, intro: Markup) -> Markup {
+    pub(super) fn markup(&self, call: &Call, title: &str, intro: Html) -> Html {
         let from = self.from;
         let clips = Vec::from_iter(self.listed.videos());
         html! {
@@ -112,7 +112,7 @@ pub(super) async fn page(gateway: &Gateway, call: &Call, name: &str, from: u64) 
     let anniversary = if from == 0 && name.is_empty() {
         on_this_day(gateway, call).await?
     } else {
-        Markup::default()
+        Html::default()
     };
     let frame = Frame { head: Slice::script(), ..Frame::titled(TITLE) };
     Ok(frame.around(call, slice.markup(call, TITLE, anniversary)))
@@ -155,7 +155,7 @@ fn section_of(clip: &v1::Video) -> Period {
 }
 
 /// One tap opens a year, and a second one its month.
-fn index(sections: &[Section], base_url: &str) -> Markup {
+fn index(sections: &[Section], base_url: &str) -> Html {
     html! {
         nav aria-label="Years" {
             @for year in sections.chunk_by(|a, b| a.period.whole_year() == b.period.whole_year()) {
@@ -175,7 +175,7 @@ fn index(sections: &[Section], base_url: &str) -> Markup {
     }
 }
 
-async fn on_this_day(gateway: &Gateway, call: &Call) -> Result<Markup, Failure> {
+async fn on_this_day(gateway: &Gateway, call: &Call) -> Result<Html, Failure> {
     const TITLE: &str = "On this day";
 
     let CalendarDay { year, month, day } = gateway.library().today();

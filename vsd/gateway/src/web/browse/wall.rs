@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, fmt};
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::{error::Failure, text::fold};
 use vs_wire::v1::{self, Order, Shelf};
 use vsd_base::{
@@ -184,7 +184,7 @@ impl Wall {
     }
 
     /// Renders the sort and filter menus as links, so that they work without JavaScript and with a remote's arrow keys.
-    fn menus(self, view: &WallView, choices: &v1::TitleChoices) -> Markup {
+    fn menus(self, view: &WallView, choices: &v1::TitleChoices) -> Html {
         let orders = ORDERS.iter().enumerate();
         let orders = orders
             .map(|(order, (.., label))| ((*label).to_owned(), WallView { order, ..view.clone() }));
@@ -224,7 +224,7 @@ impl Wall {
         name: &str,
         chosen: &str,
         options: impl Iterator<Item = (String, WallView)>,
-    ) -> Markup {
+    ) -> Html {
         html! {
             details.menu {
                 summary dir="auto" { (chosen) }

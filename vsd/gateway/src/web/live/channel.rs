@@ -7,7 +7,7 @@ use axum::{
     response::{IntoResponse, Redirect, Response},
 };
 use jiff::tz::TimeZone;
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::{
@@ -241,7 +241,7 @@ fn show(gateway: &Gateway, call: &Call, channel: &v1::Channel, key: Option<Secre
     (NOT_STORED, Frame::titled(&channel.name).narrow(call, content)).into_response()
 }
 
-fn schedule_form(action: &str, zone: &TimeZone) -> Markup {
+fn schedule_form(action: &str, zone: &TimeZone) -> Html {
     html! {
         form.fields method="post" action=(action) {
             h2 { "Schedule a stream" }
@@ -252,7 +252,7 @@ fn schedule_form(action: &str, zone: &TimeZone) -> Markup {
     }
 }
 
-fn settings_form(action: &str, channel: &v1::Channel, form: &ChannelForm) -> Markup {
+fn settings_form(action: &str, channel: &v1::Channel, form: &ChannelForm) -> Html {
     let in_words = |ms| span(Duration::from_millis(ms));
     let others = GRACE_MINUTES
         .map(|minutes| minutes * 60_000)

@@ -1,11 +1,11 @@
 //! The fields that the forms of streams and channels share.
 
 use jiff::tz::TimeZone;
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::token::Secret;
 use vsd_base::call::Call;
 
-pub(super) fn private(call: &Call) -> Markup {
+pub(super) fn private(call: &Call) -> Html {
     html! {
         @if call.caller.account().is_some() {
             label.row {
@@ -16,7 +16,7 @@ pub(super) fn private(call: &Call) -> Markup {
     }
 }
 
-pub(super) fn start(zone: &TimeZone, is_required: bool) -> Markup {
+pub(super) fn start(zone: &TimeZone, is_required: bool) -> Html {
     html! {
         label {
             "Start" @if !is_required { ", for a countdown" }
@@ -31,7 +31,7 @@ pub(super) fn encoder_settings(
     servers: &[String],
     warnings: &[String],
     key: Option<Secret>,
-) -> Markup {
+) -> Html {
     html! {
         p.muted { "In Settings › Stream, choose the service “Custom”." }
         @if let Some(server) = servers.first() {

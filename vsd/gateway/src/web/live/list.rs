@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use jiff::tz::TimeZone;
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::{text::counted, unit::format_length};
 use vs_wire::v1::{self, StreamState};
 use vsd_base::{call::Call, http::problem::Reply};
@@ -46,7 +46,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     Ok(Frame::titled("Live").narrow(&call, content))
 }
 
-fn new_stream_form(call: &Call, zone: &TimeZone, folder: Markup) -> Markup {
+fn new_stream_form(call: &Call, zone: &TimeZone, folder: Html) -> Html {
     html! {
         form.panel.fields method="post" action="/live" {
             label { "New stream title" input name="title" required; }
@@ -58,7 +58,7 @@ fn new_stream_form(call: &Call, zone: &TimeZone, folder: Markup) -> Markup {
     }
 }
 
-fn new_channel_form(call: &Call) -> Markup {
+fn new_channel_form(call: &Call) -> Html {
     html! {
         details.panel {
             summary { "Add a channel" }
@@ -73,7 +73,7 @@ fn new_channel_form(call: &Call) -> Markup {
     }
 }
 
-fn line_of_channel(channel: &v1::Channel, zone: &TimeZone) -> Markup {
+fn line_of_channel(channel: &v1::Channel, zone: &TimeZone) -> Html {
     html! {
         li {
             div {
@@ -85,7 +85,7 @@ fn line_of_channel(channel: &v1::Channel, zone: &TimeZone) -> Markup {
     }
 }
 
-pub(super) fn state_of_channel(channel: &v1::Channel, zone: &TimeZone) -> Markup {
+pub(super) fn state_of_channel(channel: &v1::Channel, zone: &TimeZone) -> Html {
     html! {
         @if let Some(stream) = &channel.current {
             bdi { (stream.title) } " · " (state_of(stream, zone))

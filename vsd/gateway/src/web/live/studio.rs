@@ -4,7 +4,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Redirect, Response},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::{
@@ -164,7 +164,7 @@ fn studio_page(
 }
 
 /// `assets/streams/source.js` fills them, and shows them while there is a picture.
-fn device_controls() -> Markup {
+fn device_controls() -> Html {
     html! {
         #devices.panel.fields hidden {
             label #camera-choice { "Camera" select #videoinput {} }
@@ -179,7 +179,7 @@ fn device_controls() -> Markup {
 }
 
 /// `assets/streams/send.js` shows them while the stream is live.
-fn break_controls() -> Markup {
+fn break_controls() -> Html {
     html! {
         p #breaks.row hidden {
             button #call-break { "Take a break" }

@@ -1,6 +1,6 @@
 //! The fields that choose who may see a video or a folder.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::error::Failure;
@@ -37,14 +37,14 @@ pub(super) async fn audience_fields(
     call: &Call,
     audience: Option<Audience>,
     ticked: &[String],
-) -> Result<Markup, Failure> {
+) -> Result<Html, Failure> {
     if call.caller.account().is_none() {
-        return Ok(Markup::default());
+        return Ok(Html::default());
     }
 
     let accounts = gateway.access.list_accounts().await?;
     let groups = gateway.access.list_groups(&call.caller).await?;
-    let choice = |value: &String, label: Markup| {
+    let choice = |value: &String, label: Html| {
         html! {
             label.row {
                 input type="checkbox" name="viewer" value=(value) checked[ticked.contains(value)];

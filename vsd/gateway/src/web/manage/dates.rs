@@ -4,7 +4,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Redirect, Response},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::text::counted;
@@ -56,7 +56,7 @@ pub(super) fn ask_about(call: &Call, videos: &[String], back: &str) -> Response 
     show(
         call,
         &DatesForm { video: videos.to_vec(), back: back.to_owned(), ..DatesForm::default() },
-        Markup::default(),
+        Html::default(),
     )
 }
 
@@ -88,7 +88,7 @@ pub(crate) async fn change(
     }
 }
 
-fn show(call: &Call, form: &DatesForm, note: Markup) -> Response {
+fn show(call: &Call, form: &DatesForm, note: Html) -> Response {
     let content = html! {
         (note)
         form.fields method="post" action="/selection/dates" {

@@ -4,7 +4,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Redirect, Response},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::{
     text::counted,
     unit::{format_length, human_bytes},
@@ -63,7 +63,7 @@ pub(crate) async fn start(State(gateway): Shared, call: Call) -> Reply {
 }
 
 /// Says which videos the groups do not cover.
-fn progress(found: &v1::Duplicates) -> Markup {
+fn progress(found: &v1::Duplicates) -> Html {
     let pending = counted(found.pending, "video");
     html! {
         @if found.pending > 0 && found.is_fingerprinting {
@@ -82,7 +82,7 @@ fn progress(found: &v1::Duplicates) -> Markup {
     }
 }
 
-fn card(call: &Call, copy: &v1::Duplicate, back: &str) -> Markup {
+fn card(call: &Call, copy: &v1::Duplicate, back: &str) -> Html {
     let Some(video) = &copy.video else { return html! {} };
     let is_best = copy.relation() == Relation::Best;
     let may_change = video.settings.is_some();
@@ -130,7 +130,7 @@ pub(super) fn confirm_trashed(call: &Call, video: &v1::Video, back: &str) -> Res
 }
 
 /// The fields that choose one video without its relatives, which may include the best copy.
-fn choice(video: &str, back: &str) -> Markup {
+fn choice(video: &str, back: &str) -> Html {
     html! {
         input type="hidden" name="video" value=(video);
         input type="hidden" name="with_related" value="false";

@@ -4,7 +4,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Redirect, Response},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{
@@ -314,7 +314,7 @@ pub(crate) async fn unhide_track(
     Ok(Redirect::to(&back).into_response())
 }
 
-fn show(call: &Call, content: Markup) -> Response {
+fn show(call: &Call, content: Html) -> Response {
     Frame::titled("Edit video").narrow(call, content)
 }
 
@@ -323,7 +323,7 @@ async fn forms(
     call: &Call,
     video: &v1::Video,
     form: &VideoForm,
-) -> Result<Markup, Failure> {
+) -> Result<Html, Failure> {
     let id = video.video_id()?;
     let folder = folder_field(gateway, call, "folder", &form.folder).await?;
     let audience = audience_fields(gateway, call, form.audience, &form.viewer).await?;
@@ -395,7 +395,7 @@ fn picture_label(track: &str) -> &'static str {
     }
 }
 
-fn files(gateway: &Gateway, call: &Call, id: VideoId) -> Result<Markup, Failure> {
+fn files(gateway: &Gateway, call: &Call, id: VideoId) -> Result<Html, Failure> {
     let tracks = gateway
         .library()
         .local()

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::error::Failure;
@@ -259,7 +259,7 @@ impl VideoForm {
     }
 }
 
-fn kind_field(chosen: Option<&str>) -> Markup {
+fn kind_field(chosen: Option<&str>) -> Html {
     html! {
         label {
             "Kind"
@@ -293,7 +293,7 @@ fn stored_facts(video: &v1::Video) -> VideoFacts {
     video.settings.as_ref().map(v1::VideoSettings::video_facts).unwrap_or_default()
 }
 
-pub(super) fn fact_fields(form: &VideoForm, video: &v1::Video) -> Markup {
+pub(super) fn fact_fields(form: &VideoForm, video: &v1::Video) -> Html {
     let stored = stored_facts(video);
     let names = [
         (Field::Kind, "kind"),
@@ -349,7 +349,7 @@ pub(super) fn fact_fields(form: &VideoForm, video: &v1::Video) -> Markup {
     }
 }
 
-fn detail_fields(form: &VideoForm) -> Markup {
+fn detail_fields(form: &VideoForm) -> Html {
     html! {
         input type="hidden" name="with_details" value="true";
         .columns {
@@ -367,7 +367,7 @@ fn detail_fields(form: &VideoForm) -> Markup {
     }
 }
 
-fn number_field(label: &str, name: &str, value: Option<u32>) -> Markup {
+fn number_field(label: &str, name: &str, value: Option<u32>) -> Html {
     html! {
         label { (label) input type="number" name=(name) min="0" max=(NUMBER_MAX) value=[value]; }
     }

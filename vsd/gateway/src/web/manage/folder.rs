@@ -4,7 +4,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Redirect},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::{
@@ -207,7 +207,7 @@ async fn consequences(
     Ok(consequences)
 }
 
-async fn fields(gateway: &Gateway, call: &Call, form: &FolderForm) -> Result<Markup, Failure> {
+async fn fields(gateway: &Gateway, call: &Call, form: &FolderForm) -> Result<Html, Failure> {
     let audience = audience_fields(gateway, call, form.audience, &form.viewer).await?;
     Ok(html! {
         form.fields method="post" {

@@ -4,7 +4,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Redirect},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::unit::human_bytes;
@@ -33,7 +33,7 @@ pub(crate) struct KeptFileForm {
     confirmed: bool,
 }
 
-pub(super) fn list(video: &str, files: &[v1::StoredFile]) -> Markup {
+pub(super) fn list(video: &str, files: &[v1::StoredFile]) -> Html {
     let files = Vec::from_iter(
         files.iter().filter_map(|file| Some((file, Extent::from(file.extent.as_ref()?)))),
     );
@@ -46,7 +46,7 @@ pub(super) fn list(video: &str, files: &[v1::StoredFile]) -> Markup {
     }
 }
 
-fn line_of(video: &str, file: &v1::StoredFile, extent: Extent) -> Markup {
+fn line_of(video: &str, file: &v1::StoredFile, extent: Extent) -> Html {
     let path = KeptPath::new(&file.path);
     let name = KeptPath::new(path.name()).to_string();
     let form =

@@ -4,7 +4,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Redirect},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::{
@@ -129,7 +129,7 @@ pub(crate) async fn page(
     Ok(Frame::titled(&format!("Edit “{}”", playlist.name)).narrow(&call, content))
 }
 
-fn line(video: &v1::Video, position: u64, count: u64, action: &str, back: &str) -> Markup {
+fn line(video: &v1::Video, position: u64, count: u64, action: &str, back: &str) -> Html {
     let fields = html! {
         input type="hidden" name="video" value=(video.id);
         input type="hidden" name="back" value={ (back) "#line-" (position.saturating_sub(2)) };
@@ -163,7 +163,7 @@ async fn details_form(
     playlist: &v1::Playlist,
     form: &PlaylistForm,
     path: &str,
-) -> Result<Markup, Failure> {
+) -> Result<Html, Failure> {
     if playlist.kind() != PlaylistKind::Named {
         return Ok(html! { p { a.button href=(path) { "Done" } } });
     }
@@ -207,9 +207,9 @@ async fn contributor_fields(
     call: &Call,
     playlist: &v1::Playlist,
     ticked: &[String],
-) -> Result<Markup, Failure> {
+) -> Result<Html, Failure> {
     if call.caller.account().is_none() || !call.caller.has(Scope::Upload) {
-        return Ok(Markup::default());
+        return Ok(Html::default());
     }
 
     let groups = gateway

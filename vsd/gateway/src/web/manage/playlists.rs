@@ -4,7 +4,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Redirect},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::{
@@ -127,7 +127,7 @@ async fn read(
     gateway.library().browse(&call.caller, request).await
 }
 
-fn new_playlist_form(call: &Call, videos: &[String]) -> Markup {
+fn new_playlist_form(call: &Call, videos: &[String]) -> Html {
     html! {
         form.fields method="post" action="/playlist" {
             @for video in videos { input type="hidden" name="video" value=(video); }

@@ -6,7 +6,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Redirect},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{
@@ -277,7 +277,7 @@ async fn ask(gateway: &Gateway, call: &Call, form: &ShareForm) -> Reply {
     Ok(Frame::titled(&title).narrow(call, content))
 }
 
-fn what_is_shared(form: &ShareForm, title: &str) -> Markup {
+fn what_is_shared(form: &ShareForm, title: &str) -> Html {
     html! {
         @for video in &form.video { input type="hidden" name="video" value=(video); }
         input type="hidden" name="folder" value=(form.folder);
@@ -293,7 +293,7 @@ fn what_is_shared(form: &ShareForm, title: &str) -> Markup {
     }
 }
 
-fn options(form: &ShareForm, target: &Target, related: &[v1::RelatedVideo]) -> Markup {
+fn options(form: &ShareForm, target: &Target, related: &[v1::RelatedVideo]) -> Html {
     // The address of a channel is meant to last.
     let usual_days = if form.kind() != SharedKind::Channel { DEFAULT_DAYS } else { 0 };
 
@@ -347,7 +347,7 @@ fn options(form: &ShareForm, target: &Target, related: &[v1::RelatedVideo]) -> M
 }
 
 /// Offers the parts and extras of a film.
-fn related_fields(related: &[v1::RelatedVideo]) -> Markup {
+fn related_fields(related: &[v1::RelatedVideo]) -> Html {
     html! {
         @if !related.is_empty() {
             fieldset #related {
@@ -454,7 +454,7 @@ pub(crate) async fn list(State(gateway): Shared, call: Call) -> Reply {
     Ok(Frame::titled("Shared links").narrow(&call, content))
 }
 
-fn line_of(link: &v1::TokenInfo) -> Markup {
+fn line_of(link: &v1::TokenInfo) -> Html {
     let age = Duration::from_millis(wall_ms().saturating_sub(link.created_at_ms));
     let until = link.expires_at_ms.and_then(|at_ms| date(at_ms, DAY));
     html! {

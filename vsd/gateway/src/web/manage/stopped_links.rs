@@ -4,7 +4,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Redirect},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_wire::v1;
@@ -25,7 +25,7 @@ pub(crate) struct KeepForm {
 }
 
 /// Returns nothing if there are no links.
-pub(super) fn form(links: &[v1::StoppedLink], back: &str) -> Markup {
+pub(super) fn form(links: &[v1::StoppedLink], back: &str) -> Html {
     html! {
         @if !links.is_empty() {
             form.fields method="post" action="/links/keep" {

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use axum::{extract::State, response::Response};
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -86,7 +86,7 @@ pub(crate) async fn page(
     let screen = own_screen(&gateway, &call, &name).await?;
     let has_other_content = form.revision != 0 && form.revision != screen.video.revision;
     let form = if has_other_content { TrimForm::default() } else { form };
-    Ok(show(&call, &screen, &form, Markup::default()))
+    Ok(show(&call, &screen, &form, Html::default()))
 }
 
 pub(crate) async fn cut(
@@ -124,7 +124,7 @@ async fn own_screen(gateway: &Gateway, call: &Call, name: &str) -> Result<Screen
     Screen::of(gateway, call, video.video_id()?.into(), PlayerContext::Trimming).await
 }
 
-fn show(call: &Call, screen: &Screen, form: &TrimForm, note: Markup) -> Response {
+fn show(call: &Call, screen: &Screen, form: &TrimForm, note: Html) -> Response {
     let video = &screen.video;
     let title = format!("Trim “{}”", video.title);
     let content = html! {
@@ -160,7 +160,7 @@ fn show(call: &Call, screen: &Screen, form: &TrimForm, note: Markup) -> Response
 }
 
 /// A field for a position, and the button that `assets/player/marks.js` fills it with.
-fn mark(name: &str, label: &str, value: &str, placeholder: &str, button: &str) -> Markup {
+fn mark(name: &str, label: &str, value: &str, placeholder: &str, button: &str) -> Html {
     html! {
         label { (label) input name=(name) value=(value) placeholder=(placeholder) autocomplete="off"; }
         button type="button" data-mark=(name) hidden { (button) }

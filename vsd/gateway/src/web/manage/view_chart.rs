@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::text::counted;
 use vs_json::views::{DAYS_SHOWN, ViewTotals, date_of, last_days};
 use vs_wire::v1;
@@ -14,7 +14,7 @@ const HEIGHT: u64 = 60;
 const BAR_WIDTH: usize = 8;
 const DAY_WIDTH: usize = 10;
 
-pub(super) fn view_chart(history: &v1::ViewHistory) -> Markup {
+pub(super) fn view_chart(history: &v1::ViewHistory) -> Html {
     let days = last_days(history, DAYS_SHOWN);
     let totals = ViewTotals::of(&days);
     let most = days.iter().map(|day| day.views).max().unwrap_or(0);

@@ -1,6 +1,6 @@
 //! The cards of films, series, clips, folders and playlists, and how a list of them is laid out.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::{id::PlaylistId, text::counted, unit::format_length};
 use vs_library::{
     artwork::PictureRole,
@@ -73,7 +73,7 @@ struct Card {
     second_line: String,
     picture: Option<String>,
     /// What lies over the picture.
-    overlay: Markup,
+    overlay: Html,
     is_watched: bool,
 }
 
@@ -125,16 +125,16 @@ impl<'a> Cards<'a> {
     }
 
     /// The entries of a list, over the width of the page.
-    pub(crate) fn of_list(self, listed: &'a v1::BrowseResponse) -> Markup {
+    pub(crate) fn of_list(self, listed: &'a v1::BrowseResponse) -> Html {
         self.grid(&Vec::from_iter(listed.items().map(|item| self.subject_of(item))))
     }
 
-    pub(crate) fn of_videos(self, videos: impl IntoIterator<Item = &'a v1::Video>) -> Markup {
+    pub(crate) fn of_videos(self, videos: impl IntoIterator<Item = &'a v1::Video>) -> Html {
         self.grid(&Vec::from_iter(videos.into_iter().map(|video| self.subject_of_video(video))))
     }
 
     /// The start of a list, in one row that scrolls. Its last card leads to the rest, if there is any.
-    pub(crate) fn shelf(self, listed: &'a v1::BrowseResponse, label: &str, all: &str) -> Markup {
+    pub(crate) fn shelf(self, listed: &'a v1::BrowseResponse, label: &str, all: &str) -> Html {
         let subjects = Vec::from_iter(listed.items().map(|item| self.subject_of(item)));
         let has_posters =
             subjects.iter().any(|it| matches!(it, Subject::Film(_) | Subject::Series(..)));
@@ -148,7 +148,7 @@ impl<'a> Cards<'a> {
         }
     }
 
-    fn grid(self, subjects: &[Subject<'_>]) -> Markup {
+    fn grid(self, subjects: &[Subject<'_>]) -> Html {
         let are_all = |shape| subjects.iter().all(|subject| subject.shape() == shape);
         let layout = match (are_all(Shape::Wide), are_all(Shape::Upright)) {
             _ if self.purpose == Purpose::Timeline => "gallery",
@@ -183,11 +183,11 @@ impl<'a> Cards<'a> {
         if is_poster { Subject::Film(video) } else { Subject::Video(video) }
     }
 
-    fn items(self, subjects: &[Subject<'_>]) -> Markup {
+    fn items(self, subjects: &[Subject<'_>]) -> Html {
         html! { @for subject in subjects { (self.item(*subject)) } }
     }
 
-    fn item(self, subject: Subject<'_>) -> Markup {
+    fn item(self, subject: Subject<'_>) -> Html {
         let card = match subject {
             Subject::Video(video) => self.video_card(video),
             Subject::Film(film) => self.film_card(film),
@@ -323,7 +323,7 @@ impl<'a> Cards<'a> {
             title: path.name().to_owned(),
             second_line: format!("Folder · {}", counted(folder.videos, "video")),
             picture: self.picture(&folder.cover, PictureRole::Still),
-            overlay: Markup::default(),
+            overlay: Html::default(),
             is_watched: false,
         }
     }
@@ -335,7 +335,7 @@ impl<'a> Cards<'a> {
             title: playlist.name.clone(),
             second_line: dotted([&counted(playlist.videos, "video"), owner]),
             picture: self.picture(&playlist.cover, PictureRole::Still),
-            overlay: Markup::default(),
+            overlay: Html::default(),
             is_watched: false,
         }
     }
@@ -348,7 +348,7 @@ impl<'a> Cards<'a> {
             title: group.title.clone(),
             second_line: counted(group.videos, "clip"),
             picture: self.picture(&group.cover, PictureRole::Still),
-            overlay: Markup::default(),
+            overlay: Html::default(),
             is_watched: false,
         }
     }
@@ -380,7 +380,7 @@ fn first_line(plot: &str) -> String {
 }
 
 /// What a search has found in a video, as links that play from there.
-fn moments(call: &Call, video: &v1::Video) -> Markup {
+fn moments(call: &Call, video: &v1::Video) -> Html {
     let link = |moment: &v1::Moment| {
         html! {
             a.moment href=(urls::watch_page_at(call, &video.id, moment.start_ms)) {
@@ -401,21 +401,21 @@ fn moments(call: &Call, video: &v1::Video) -> Markup {
     }
 }
 
-fn progress_in(video: &v1::Video) -> Markup {
+fn progress_in(video: &v1::Video) -> Html {
     let &v1::Video { position_ms, duration_ms, .. } = video;
     html! { @if is_begun(position_ms, duration_ms) { (progress(position_ms, duration_ms)) } }
 }
 
-fn progress(done: u64, all: u64) -> Markup {
+fn progress(done: u64, all: u64) -> Html {
     html! { progress value=(done) max=(all) aria-hidden="true" {} }
 }
 
-pub(crate) fn more_button(url: Option<String>) -> Markup {
+pub(crate) fn more_button(url: Option<String>) -> Html {
     html! { @if let Some(url) = url { .empty { a.button rel="next" href=(url) { "Show more" } } } }
 }
 
 /// The button that plays the clips of a list in turn, if it has several.
-pub(crate) fn play_all_button(call: &Call, listed: &v1::BrowseResponse, timeline: bool) -> Markup {
+pub(crate) fn play_all_button(call: &Call, listed: &v1::BrowseResponse, timeline: bool) -> Html {
     let is_clip = |video: &&v1::Video| {
         video.video_kind() == VideoKind::Clip && video.status() == VideoStatus::Ready
     };

@@ -1,6 +1,6 @@
 //! The frame of the messages beside a video. `assets/streams/chat.js` fills it.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::limit::MESSAGE_CHARS_MAX;
 use vs_wire::v1::{ChatMode, StreamState};
 use vsd_base::call::Call;
@@ -11,7 +11,7 @@ pub(crate) const MODES: [(ChatMode, &str); 3] = [
     (ChatMode::Off, "Nobody"),
 ];
 
-pub(crate) fn markup(call: &Call, stream: StreamState) -> Markup {
+pub(crate) fn markup(call: &Call, stream: StreamState) -> Html {
     let title = if stream == StreamState::None { "Comments" } else { "Chat" };
     let needs_name = call.link.is_some() || call.caller.account().is_none();
 

@@ -6,7 +6,7 @@ use axum::{
     middleware::Next,
     response::{IntoResponse, Redirect, Response},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_client::span::Span;
 use vs_core::error::{ErrorCode, Failure};
 use vs_core::limit::SHORT_ID_CHARS;
@@ -68,7 +68,7 @@ pub(crate) fn problem_page(call: &Call, Problem(status, failure): &Problem) -> R
 }
 
 /// Shows a form again with what was typed. `show` gets the note that says why it was refused.
-pub(crate) fn form_again(failure: Failure, show: impl FnOnce(Markup) -> Response) -> Response {
+pub(crate) fn form_again(failure: Failure, show: impl FnOnce(Html) -> Response) -> Response {
     let Problem(status, failure) = failure.into();
     let (what, more) = explain(&failure);
     let note = html! {

@@ -1,6 +1,6 @@
 //! The field that takes a folder, and suggests some.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::error::Failure;
 use vsd_base::call::Call;
 
@@ -14,7 +14,7 @@ pub(crate) async fn folder_field(
     call: &Call,
     name: &str,
     value: &str,
-) -> Result<Markup, Failure> {
+) -> Result<Html, Failure> {
     let known = gateway.library().suggested_folders(&call.caller, SUGGESTED_FOLDERS_MAX).await?;
     Ok(html! {
         label {

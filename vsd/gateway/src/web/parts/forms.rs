@@ -5,7 +5,7 @@ use axum::{
     response::Response,
 };
 use bytes::Bytes;
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde::{Serialize, de::DeserializeOwned};
 use vs_core::error::Failure;
 use vsd_base::{
@@ -39,14 +39,14 @@ impl<S: Sync, T: DeserializeOwned, const BYTES_MAX: usize> FromRequest<S> for Fi
 }
 
 /// Fields that send `form` along unseen.
-pub(crate) fn hidden_fields(form: &impl Serialize) -> Markup {
+pub(crate) fn hidden_fields(form: &impl Serialize) -> Html {
     let encoded = serde_html_form::to_string(form).unwrap_or_default();
     let pairs: Vec<(String, String)> = serde_urlencoded::from_str(&encoded).unwrap_or_default();
     html! { @for (name, value) in pairs { input type="hidden" name=(name) value=(value); } }
 }
 
 /// The button that sends a form, and the way back.
-pub(crate) fn buttons(label: &str, back: &str) -> Markup {
+pub(crate) fn buttons(label: &str, back: &str) -> Html {
     html! { .row { button.primary { (label) } a.button href=(back) { "Cancel" } } }
 }
 

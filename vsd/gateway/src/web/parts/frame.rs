@@ -3,9 +3,9 @@
 use axum::{
     Extension,
     http::header,
-    response::{Html, IntoResponse, Response},
+    response::{self, IntoResponse, Response},
 };
-use maud::{DOCTYPE, Markup, html};
+use maud::{DOCTYPE, Html, html};
 use vsd_base::call::Call;
 use vsd_core_state::{access::caller::Caller, meta::table::Scope};
 
@@ -60,7 +60,7 @@ pub(crate) struct Frame<'a> {
     /// The text of the search box.
     pub(crate) search: &'a str,
     /// Further elements of the head.
-    pub(crate) head: Markup,
+    pub(crate) head: Html,
     /// The origins of other gateways, which the player may turn to.
     pub(crate) gateways: &'a [String],
     /// The script of its player, if it has one.
@@ -85,29 +85,30 @@ impl<'a> Frame<'a> {
     }
 
     /// A page of one column, below its title.
-    pub(crate) fn narrow(&self, call: &Call, content: Markup) -> Response {
+    pub(crate) fn narrow(&self, call: &Call, content: Html) -> Response {
         self.around(call, html! { .narrow { h1 dir="auto" { (self.title) } (content) } })
     }
 
     /// The whole page, with what this caller may use in its header.
-    pub(crate) fn around(&self, call: &Call, content: Markup) -> Response {
+    pub(crate) fn around(&self, call: &Call, content: Html) -> Response {
         let body = html! { body { (self.header(call)) main #main { (content) } } };
         self.answer(call, body, NOT_IN_FRAMES)
     }
 
     /// A page without a header, which other sites may put into a frame. It must have nothing that
     /// changes the library, since those sites can lead a click to it.
-    pub(crate) fn embedded(&self, call: &Call, content: Markup) -> Response {
+    pub(crate) fn embedded(&self, call: &Call, content: Html) -> Response {
         let body = html! {
             body.embedded { link rel="stylesheet" href=(asset_url("embedded.css")); main { (content) } }
         };
         self.answer(call, body, &frame_ancestors(call))
     }
 
-    fn answer(&self, call: &Call, body: Markup, ancestors: &str) -> Response {
+    fn answer(&self, call: &Call, body: Html, ancestors: &str) -> Response {
         let page = html! { (DOCTYPE) html lang="en" { head { (self.head(call)) } (body) } };
         let has_banner = call.caller.has(Scope::Operate) && !self.lists_problems;
-        let main_at = if has_banner { page.0.find(MAIN_TAG) } else { None };
+        let page = page.into_string();
+        let main_at = if has_banner { page.find(MAIN_TAG) } else { None };
         let slot = main_at
             .map(|at| BannerSlot { caller: call.caller.clone(), offset: at + MAIN_TAG.len() });
 
@@ -116,7 +117,7 @@ impl<'a> Frame<'a> {
             // On a shared TV, Back must not show the pages of the person before.
             call.caller.is_screen().then_some(NOT_STORED),
             slot.map(Extension),
-            Html(page.0),
+            response::Html(page),
         )
             .into_response()
     }
@@ -132,7 +133,7 @@ impl<'a> Frame<'a> {
         format!("{POLICY}; style-src {}; connect-src {}", styles.join(" "), origins.join(" "))
     }
 
-    fn head(&self, call: &Call) -> Markup {
+    fn head(&self, call: &Call) -> Html {
         html! {
             meta charset="utf-8";
             meta name="viewport" content="width=device-width, initial-scale=1";
@@ -155,7 +156,7 @@ impl<'a> Frame<'a> {
         }
     }
 
-    fn header(&self, call: &Call) -> Markup {
+    fn header(&self, call: &Call) -> Html {
         let brand = html! { img src=(asset_url("icon.svg")) alt=""; span { "V-Stack" } };
         if !call.caller.has(Scope::Read) {
             return html! { header { .brand { (brand) } } };
@@ -189,7 +190,7 @@ impl<'a> Frame<'a> {
         }
     }
 
-    fn links(&self, call: &Call, pages: &[Destination]) -> Markup {
+    fn links(&self, call: &Call, pages: &[Destination]) -> Html {
         html! {
             @for (name, url, _) in pages.iter().filter(|(.., scope)| call.caller.has(*scope)) {
                 a href=(url) aria-current=[(*name == self.title).then_some("page")] { (name) }

@@ -1,6 +1,6 @@
 //! The buttons that put a video into the caller's playlists.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_wire::v1::{self, PlaylistKind};
 use vsd_base::call::Call;
 
@@ -12,7 +12,7 @@ pub(crate) fn keep_buttons(
     video: &v1::Video,
     detail: &v1::VideoDetail,
     back: &str,
-) -> Markup {
+) -> Html {
     let toggle = |kind: PlaylistKind, label: &str, is_in: bool| {
         html! {
             form.keep method="post" action={ "/playlist/" (kind.name()) } data-playlist=(kind.name()) {

@@ -1,7 +1,7 @@
 //! Asks whether a change is also meant for the copies, parts and extras of a film.
 
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde::Serialize;
 use vs_wire::v1;
 use vsd_base::call::Call;
@@ -37,7 +37,7 @@ impl RelatedQuestion<'_> {
 }
 
 /// Each line leads to the page that edits that video.
-pub(crate) fn related_list(related: &[v1::RelatedVideo]) -> Markup {
+pub(crate) fn related_list(related: &[v1::RelatedVideo]) -> Html {
     html! {
         ul.lines #related {
             @for video in related { li { a href={ "/edit/" (video.id) } dir="auto" { (video.label()) } } }

@@ -1,6 +1,6 @@
 //! Shows who sees a video, or the videos of a folder.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::text::counted;
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
@@ -9,8 +9,8 @@ use vs_wire::v1;
 const PLACEMENTS_MAX: usize = 5;
 
 /// One line, which opens to the reason for each account.
-pub(crate) fn audience(audience: Option<&v1::Audience>) -> Markup {
-    let Some(audience) = audience else { return Markup::default() };
+pub(crate) fn audience(audience: Option<&v1::Audience>) -> Html {
+    let Some(audience) = audience else { return Html::default() };
     html! {
         details #seen-by {
             summary { "Visible to " (audience.summary) }
@@ -29,7 +29,7 @@ pub(crate) fn audience(audience: Option<&v1::Audience>) -> Markup {
 }
 
 /// Where videos are and who sees them, after a change.
-pub(crate) fn placements(audiences: &v1::GetAudiencesResponse) -> Markup {
+pub(crate) fn placements(audiences: &v1::GetAudiencesResponse) -> Html {
     let (shown, others) =
         audiences.placements.split_at(audiences.placements.len().min(PLACEMENTS_MAX));
     let further = audiences.further_videos + others.iter().map(|it| it.videos).sum::<u64>();
@@ -49,7 +49,7 @@ pub(crate) fn placements(audiences: &v1::GetAudiencesResponse) -> Markup {
 }
 
 /// An account with both its names, since anybody may have any display name.
-pub(crate) fn person(name: &str, display_name: &str) -> Markup {
+pub(crate) fn person(name: &str, display_name: &str) -> Html {
     html! {
         @if display_name.is_empty() { (name) } @else { bdi { (display_name) } " (" (name) ")" }
     }

@@ -1,12 +1,12 @@
 //! The bar that acts on the cards that are selected.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vsd_base::call::Call;
 use vsd_core_state::meta::table::Scope;
 
 /// The switch that shows a box on each card, and the bar of what can be done with those that are
 /// ticked. `back` is the page that it is on.
-pub(crate) fn selection_bar(call: &Call, back: &str, is_trash: bool) -> Markup {
+pub(crate) fn selection_bar(call: &Call, back: &str, is_trash: bool) -> Html {
     let mut actions = Vec::new();
     if is_trash {
         actions.extend([("restore", "Restore"), ("purge", "Delete forever")]);

@@ -1,6 +1,6 @@
 //! A link as it is handed to somebody: to copy, to scan, to embed, and as messengers preview it.
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use qrcode::{QrCode, render::svg};
 use vs_core::embed::{PlayerSize, iframe_html};
 use vsd_base::{
@@ -13,7 +13,7 @@ use super::{urls, words::with_code};
 
 const PREVIEW_CHARS_MAX: usize = 200;
 
-pub(crate) fn link_box(title: &str, url: &str) -> Markup {
+pub(crate) fn link_box(title: &str, url: &str) -> Html {
     html! {
         .panel.share-link {
             (qr_code(url))
@@ -29,7 +29,7 @@ pub(crate) fn link_box(title: &str, url: &str) -> Markup {
 }
 
 /// The HTML that shows the player at this URL in another site, to copy.
-pub(crate) fn embed_box(title: &str, url: &str, notes: &[String]) -> Markup {
+pub(crate) fn embed_box(title: &str, url: &str, notes: &[String]) -> Html {
     html! {
         details.panel.embed-code {
             summary { "Embed " bdi { (title) } " in a website" }
@@ -43,9 +43,9 @@ pub(crate) fn embed_box(title: &str, url: &str, notes: &[String]) -> Markup {
 }
 
 /// Tells whoever reads the page of a player at this path where oEmbed describes it.
-pub(crate) fn oembed_link(call: &Call, base: &LinkBase, path: &str) -> Markup {
+pub(crate) fn oembed_link(call: &Call, base: &LinkBase, path: &str) -> Html {
     if !urls::may_be_embedded(call) {
-        return Markup::default();
+        return Html::default();
     }
 
     let link = call.link.as_deref().unwrap_or_default();
@@ -53,18 +53,18 @@ pub(crate) fn oembed_link(call: &Call, base: &LinkBase, path: &str) -> Markup {
     html! { link rel="alternate" type="application/json+oembed" href={ (base.url) (link) (query) }; }
 }
 
-pub(crate) fn qr_code(url: &str) -> Markup {
-    let Ok(code) = QrCode::new(url) else { return Markup::default() };
+pub(crate) fn qr_code(url: &str) -> Html {
+    let Ok(code) = QrCode::new(url) else { return Html::default() };
     let file = code.render::<svg::Color<'_>>().module_dimensions(1, 1).build();
 
     // It needs no escaping, since the drawing has only numbers in it and none of the text.
-    let drawing = PreEscaped(&file[file.find("<svg").unwrap_or(0)..]);
+    let drawing = Html::from_already_escaped(file[file.find("<svg").unwrap_or(0)..].to_owned());
     html! { .qr role="img" aria-label="The link as a QR code" { (drawing) } }
 }
 
 /// Says so if links will not simply open.
-pub(crate) fn caveat_note(call: &Call, base: &LinkBase) -> Markup {
-    let Some(caveat) = base.caveat else { return Markup::default() };
+pub(crate) fn caveat_note(call: &Call, base: &LinkBase) -> Html {
+    let Some(caveat) = base.caveat else { return Html::default() };
     html! {
         .note {
             p.sentence {
@@ -91,9 +91,9 @@ pub(crate) fn preview(
     title: &str,
     about: &str,
     cover: Option<&str>,
-) -> Markup {
+) -> Html {
     if call.link.is_none() {
-        return Markup::default();
+        return Html::default();
     }
 
     let about: String = about.chars().take(PREVIEW_CHARS_MAX).collect();

@@ -3,7 +3,7 @@
 //! A page sends along a hash of each setting as it has shown it. That tells which settings were changed in the form, and
 //! which in the library. A form that is out of date is not applied, but is shown again with the changes of both sides.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::Value;
 use vs_core::{
@@ -27,7 +27,7 @@ pub(crate) trait EditForm: Clone + Serialize + DeserializeOwned {
     }
 
     /// The hidden field that brings [`Self::shown`] back.
-    fn shown_field(&self) -> Markup {
+    fn shown_field(&self) -> Html {
         html! { input type="hidden" name="shown" value=(self.shown()); }
     }
 

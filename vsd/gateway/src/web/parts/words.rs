@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use jiff::{Timestamp, tz::TimeZone};
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::text::counted;
 
 pub(crate) const DAY: &str = "%-d %b %Y";
@@ -41,7 +41,7 @@ pub(crate) fn running_time(time: Duration) -> String {
 }
 
 /// Advice for whoever runs the library, with what stands in backticks as code.
-pub(crate) fn with_code(text: &str) -> Markup {
+pub(crate) fn with_code(text: &str) -> Html {
     html! {
         @for (nth, part) in text.split('`').enumerate() {
             @if nth % 2 == 1 || part.starts_with("vsctl ") { code { (part) } } @else { (part) }

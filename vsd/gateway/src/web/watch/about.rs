@@ -1,6 +1,6 @@
 //! What stands below the player: title, buttons, description, and technical details.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::{
     manifest::TrackKind,
     text::counted,
@@ -72,7 +72,7 @@ pub(super) struct About<'a> {
 }
 
 impl About<'_> {
-    pub(super) fn markup(&self, call: &Call) -> Markup {
+    pub(super) fn markup(&self, call: &Call) -> Html {
         let video = self.video;
         let WatchQueue { neighbours, autoplay_mode, playlist, .. } = self.queue;
         let is_listed = video.status() != VideoStatus::Trashed;
@@ -118,7 +118,7 @@ impl About<'_> {
     }
 
     /// A link to the playlist, the film, the series, the timeline or the folder.
-    fn way_back(&self, call: &Call) -> Markup {
+    fn way_back(&self, call: &Call) -> Html {
         let video = self.video;
         let folder = video.folder();
         let to_folder =
@@ -141,7 +141,7 @@ impl About<'_> {
         }
     }
 
-    fn buttons(&self, call: &Call) -> Markup {
+    fn buttons(&self, call: &Call) -> Html {
         let id = &self.video.id;
         let WatchQueue { neighbours, autoplay_mode, list, .. } = self.queue;
         let may_download = call.caller.require(Need::Download).is_ok();
@@ -185,7 +185,7 @@ impl About<'_> {
         }
     }
 
-    fn technical_details(&self, call: &Call) -> Markup {
+    fn technical_details(&self, call: &Call) -> Html {
         let files = urls::video_files(call, &self.video.id);
         html! {
             details {
@@ -221,7 +221,7 @@ impl About<'_> {
     }
 }
 
-fn tags(video: &v1::Video) -> Markup {
+fn tags(video: &v1::Video) -> Html {
     html! {
         @for tag in video.tags.iter().filter(|tag| tag.key != FOLDER_TAG) {
             @let text = tag_text(&tag.key, &tag.value);

@@ -2,7 +2,7 @@
 //! when that changes.
 
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use uuid::Uuid;
@@ -122,7 +122,7 @@ impl ChannelView {
     }
 
     /// The script that follows the channel, with what the page shows.
-    fn follower(&self, call: &Call) -> Markup {
+    fn follower(&self, call: &Call) -> Html {
         let current = self.channel.current.as_ref().map(|stream| &stream.video);
         html! {
             script #channel type="module" src=(asset_url("streams/channel.js"))
@@ -131,7 +131,7 @@ impl ChannelView {
         }
     }
 
-    fn off_air(&self) -> Markup {
+    fn off_air(&self) -> Html {
         html! {
             .off-air {
                 p { bdi { (self.channel.name) } " is off the air. The next stream will start here automatically." }
@@ -141,7 +141,7 @@ impl ChannelView {
     }
 
     /// The way to the last recording, or back from it.
-    fn other_choice(&self) -> Markup {
+    fn other_choice(&self) -> Html {
         html! {
             @if self.is_recording {
                 a #other-choice.button href="?" { "Back to the channel" }

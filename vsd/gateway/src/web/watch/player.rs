@@ -1,6 +1,6 @@
 //! The player: a video element, the controls of Media Chrome, and what the script needs to know.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde::Serialize;
 use vs_core::unit::format_length;
 use vs_library::{
@@ -67,7 +67,7 @@ struct Mark {
 
 impl Player<'_> {
     /// The markup of the player. Without script, the browser shows its own controls.
-    pub(super) fn markup(&self, call: &Call) -> Markup {
+    pub(super) fn markup(&self, call: &Call) -> Html {
         let info = self.info(call);
         html! {
             media-controller #player.upright[info.is_upright] nohotkeys gesturesdisabled
@@ -126,7 +126,7 @@ impl Player<'_> {
 
 /// The controls of the player. All of them are inside the controller, so that they are there in
 /// full screen too.
-pub(super) fn controls() -> Markup {
+pub(super) fn controls() -> Html {
     html! {
         p #now-playing slot="top-chrome" dir="auto" aria-hidden="true" {}
         p #trouble.note slot="top-chrome" role="alert" noautohide hidden {}
@@ -160,7 +160,7 @@ pub(super) fn controls() -> Markup {
 }
 
 /// A button and the menu that it opens. The script shows the button once the menu has a choice.
-fn menu(id: &str, name: &str) -> Markup {
+fn menu(id: &str, name: &str) -> Html {
     html! {
         button.opener aria-haspopup="menu" aria-expanded="false" aria-controls=(id) aria-label=(name) hidden {
             span { (name) }

@@ -1,6 +1,6 @@
 //! What the pages that play a video have in common: a player, or the reason why there is none.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_core::{error::Failure, state::NodeState};
 use vs_wire::v1::{self, StreamState, VideoStatus};
 use vsd_base::call::Call;
@@ -37,7 +37,7 @@ pub(crate) struct Screen {
     pub(crate) video: v1::Video,
     pub(super) found: PlayableVideo,
     detail: v1::VideoDetail,
-    pub(crate) markup: Markup,
+    pub(crate) markup: Html,
     may_change: bool,
     /// The size of its file, if it was a stream.
     recording_bytes: Option<u64>,
@@ -108,7 +108,7 @@ impl Screen {
     }
 
     /// The player, what is known of its video, and the messages.
-    pub(super) fn article(&self, call: &Call, queue: &WatchQueue) -> Markup {
+    pub(super) fn article(&self, call: &Call, queue: &WatchQueue) -> Html {
         let &Self { ref video, ref detail, may_change, recording_bytes, .. } = self;
         let about = About { video, detail, queue, may_change, recording_bytes };
         let has_chat_beside = video.stream() != StreamState::None;
@@ -159,7 +159,7 @@ fn gateway_addrs(cluster: &v1::ClusterState) -> Vec<String> {
     addrs
 }
 
-fn why_not_playable(video: &v1::Video, may_change: bool) -> Markup {
+fn why_not_playable(video: &v1::Video, may_change: bool) -> Html {
     match video.status() {
         VideoStatus::Trashed => html! {
             form.note method="post" {

@@ -1,13 +1,13 @@
 //! The player of a stream that is scheduled or live.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use vs_wire::v1;
 use vsd_base::call::Call;
 
 use super::player::controls;
 use crate::web::parts::urls;
 
-pub(super) fn markup(call: &Call, video: &v1::Video, gateways: &[String]) -> Markup {
+pub(super) fn markup(call: &Call, video: &v1::Video, gateways: &[String]) -> Html {
     let base = urls::video_files(call, &video.id);
 
     html! {
