@@ -15,13 +15,7 @@ use tokio::{
     sync::mpsc,
     time::{Instant, interval, sleep, timeout},
 };
-use tokio_tungstenite::{
-    WebSocketStream,
-    tungstenite::{
-        Message as Frame,
-        protocol::{Role, WebSocketConfig},
-    },
-};
+use tokio_websockets::{Limits, Message as Frame, ServerBuilder};
 use uuid::Uuid;
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -160,13 +154,8 @@ impl Sockets {
 /// Runs until the app leaves, falls silent or is logged out.
 async fn serve(meta: Meta, login: Hash, upgrade: OnUpgrade, mut commands: mpsc::Receiver<Message>) {
     let Ok(Ok(connection)) = timeout(SILENCE_MAX, upgrade).await else { return };
-    let config = WebSocketConfig::default()
-        .read_buffer_size(MESSAGE_BYTES_MAX)
-        .max_frame_size(Some(MESSAGE_BYTES_MAX))
-        .max_message_size(Some(MESSAGE_BYTES_MAX));
-    let mut socket =
-        WebSocketStream::from_raw_socket(TokioIo::new(connection), Role::Server, Some(config))
-            .await;
+    let limits = Limits::default().max_payload_len(Some(MESSAGE_BYTES_MAX));
+    let mut socket = ServerBuilder::new().limits(limits).serve(TokioIo::new(connection));
 
     let mut checks = interval(CHECK_INTERVAL);
     let mut heard = Instant::now();
@@ -197,7 +186,7 @@ fn is_logged_in(meta: &Meta, login: Hash) -> bool {
 }
 
 fn is_keep_alive(frame: &Frame) -> bool {
-    matches!(frame, Frame::Text(text) if text.contains("\"KeepAlive\""))
+    frame.as_text().is_some_and(|text| text.contains("\"KeepAlive\""))
 }
 
 fn frame_of(message: Message) -> Option<Frame> {

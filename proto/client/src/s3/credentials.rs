@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, env, fmt, path::Path};
 
-use ini::Ini;
+use configparser::ini::Ini;
 use serde::{Deserialize, Serialize};
 use vs_core::error::{ErrorCode, Failure};
 
@@ -69,20 +69,19 @@ impl Credentials {
     /// # Errors
     /// What the text is missing.
     pub fn parse(text: &str, wanted_profile: Option<&str>) -> Result<Self, String> {
-        // The library would join an indented comment with the next line, and its messages may quote the file.
-        let text = Vec::from_iter(text.lines().map(str::trim)).join("\n");
-        let file = Ini::load_from_str_noescape(&text)
-            .map_err(|error| format!("line {} is not valid", error.line))?;
+        let mut file = Ini::new_cs();
+        file.set_default_section(DEFAULT_PROFILE);
+        // A secret may contain `#` or `;`, at which the library would end it.
+        file.set_inline_comment_symbols(Some(&[]));
+        let sections = file.read(text.to_owned())?;
 
         let mut profiles: BTreeMap<&str, BTreeMap<String, &str>> = BTreeMap::new();
-        for (section, lines) in &file {
-            let profile = section.map_or(DEFAULT_PROFILE, |it| it.trim_start_matches("profile "));
+        for (section, lines) in &sections {
+            let profile = section.trim_start_matches("profile ");
             for (name, value) in lines {
-                // Such a name may have swallowed the heading of the next profile.
-                if name.contains('\n') {
-                    return Err("it has a line without `=`".to_owned());
-                }
-                profiles.entry(profile).or_default().insert(name.to_ascii_uppercase(), value);
+                let value = value.as_deref().ok_or("it has a line without `=`")?;
+                let values = profiles.entry(profile).or_default();
+                values.insert(name.to_ascii_uppercase(), bare_value(value));
             }
         }
 
@@ -104,6 +103,19 @@ impl Credentials {
     }
 }
 
+/// Removes the quotes around a value, and a comment after it.
+fn bare_value(value: &str) -> &str {
+    for quote in ['"', '\''] {
+        if let Some((quoted, _)) = value.strip_prefix(quote).and_then(|rest| rest.split_once(quote))
+        {
+            return quoted;
+        }
+    }
+
+    let comment = [" #", " ;", "\t#", "\t;"].iter().filter_map(|start| value.find(start)).min();
+    value[..comment.unwrap_or(value.len())].trim_end()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -120,6 +132,9 @@ mod tests {
         let with = |line: &str| Credentials::parse(&text.replace("; old", line), None);
         assert_eq!(with("  # indented").map(|keys| keys.key_id).as_deref(), Ok("H"));
         assert!(with("stray").is_err());
+
+        let spaced = Credentials::parse(&text.replace("hush#/", "two words"), None);
+        assert_eq!(spaced.map(|keys| keys.secret).as_deref(), Ok("two words"));
 
         for cut in text.char_indices().flat_map(|(at, _)| [&text[..at], &text[at..]]) {
             assert!(!format!("{:?}", Credentials::parse(cut, None)).contains("hush"));

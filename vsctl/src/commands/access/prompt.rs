@@ -3,6 +3,7 @@
 
 use std::io::{self, BufRead, Read};
 
+use console::Term;
 use nix::sys::termios::{SetArg, Termios, tcgetattr, tcsetattr};
 use vs_core::error::{ErrorCode, Failure};
 use vsctl_terminal::app::App;
@@ -39,7 +40,12 @@ pub(crate) async fn ask(what: &'static str, app: &App) -> Result<String, Failure
     }
 
     let _mode = TerminalMode(tcgetattr(io::stdin()).ok());
-    read(move || rpassword::prompt_password(format!("{what}: "))).await
+    read(move || {
+        let terminal = Term::stderr();
+        terminal.write_str(&format!("{what}: "))?;
+        terminal.read_secure_line()
+    })
+    .await
 }
 
 /// The next line of standard input, without its line break and without a byte order mark.

@@ -7,11 +7,12 @@
 
 use std::ops::Range;
 
-use image::GrayImage;
-use image_hasher::{HashAlg, Hasher, HasherConfig};
 use serde::{Deserialize, Serialize};
 
-use crate::sampling::{GRID, Sampling};
+use crate::{
+    dct_hash::DctHasher,
+    sampling::{GRID, Sampling},
+};
 
 const CELLS: usize = (GRID * GRID) as usize;
 pub const FRAME_MS: u64 = Sampling::FINGERPRINT.interval_ms();
@@ -85,7 +86,7 @@ impl Fingerprint {
     /// The keys by which later videos find this one: that of the strongest change in each stretch.
     #[must_use]
     pub fn keys_to_store(&self) -> Vec<Key> {
-        let hasher = hasher();
+        let hasher = DctHasher::new();
         let starts = Vec::from_iter(self.change_starts().step_by(SAMPLE_FRAMES));
         let strongest = starts.chunks(SAMPLES_PER_KEY).filter_map(|stretch| {
             stretch.iter().max_by(|a, b| rms(self.change(**a)).total_cmp(&rms(self.change(**b))))
@@ -96,7 +97,7 @@ impl Fingerprint {
     /// The keys to look up: one for each frame at which something moves.
     #[must_use]
     pub fn all_keys(&self) -> Vec<Key> {
-        let hasher = hasher();
+        let hasher = DctHasher::new();
         self.change_starts().filter_map(|frame| self.key(frame, &hasher)).collect()
     }
 
@@ -109,17 +110,15 @@ impl Fingerprint {
         std::array::from_fn(|cell| f32::from(after[cell]) - f32::from(before[cell]))
     }
 
-    #[expect(clippy::cast_possible_truncation, reason = "it is scaled to the range of a byte")]
-    fn key(&self, frame: usize, hasher: &Hasher<[u8; 8]>) -> Option<Key> {
+    fn key(&self, frame: usize, hasher: &DctHasher) -> Option<Key> {
         let change = self.change(frame);
         if rms(change) < MOTION_MIN {
             return None;
         }
 
         let peak = change.iter().fold(0.0, |peak, value| value.abs().max(peak));
-        let pixels = change.map(|value| (128.0 + 127.0 * value / peak) as u8);
-        let hash = hasher.hash_image(&GrayImage::from_raw(GRID, GRID, pixels.into())?);
-        Some(Key { hash: u64::from_le_bytes(hash.into_inner()), frame: frame.try_into().ok()? })
+        let pixels = change.map(|value| 128.0 + 127.0 * value / peak);
+        Some(Key { hash: hasher.hash(pixels), frame: frame.try_into().ok()? })
     }
 
     /// Whether one of two videos lies within the other, if the stored one begins at frame `offset` of this one.
@@ -212,10 +211,6 @@ impl Window {
 }
 
 /// The hash that is known as pHash.
-fn hasher() -> Hasher<[u8; 8]> {
-    HasherConfig::with_bytes_type().hash_alg(HashAlg::Median).preproc_dct().to_hasher()
-}
-
 fn mean(values: impl IntoIterator<Item = f32>) -> f32 {
     let (sum, count) =
         values.into_iter().fold((0.0, 0.0), |(sum, count), it| (sum + it, count + 1.0));

@@ -2,6 +2,7 @@
 //! and words on the screen.
 
 pub mod copy_index;
+mod dct_hash;
 pub mod fingerprint;
 pub mod groups;
 pub mod sampling;

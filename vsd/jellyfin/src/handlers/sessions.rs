@@ -4,9 +4,9 @@ use axum::{
     http::{StatusCode, header},
     response::IntoResponse,
 };
+use headers::{HeaderMapExt, SecWebsocketAccept, SecWebsocketKey};
 use hyper::upgrade::OnUpgrade;
 use serde::Serialize;
-use tokio_tungstenite::tungstenite::handshake::derive_accept_key;
 use vs_core::error::Failure;
 use vsd_base::{
     http::problem::{Reply, invalid},
@@ -123,15 +123,16 @@ pub(crate) async fn list(request: AppRequest) -> Reply {
 pub(crate) async fn socket(mut request: AppRequest) -> Reply {
     let upgrade = request.head.extensions.remove::<OnUpgrade>();
     let (upgrade, key) =
-        upgrade.zip(request.head.headers.get(header::SEC_WEBSOCKET_KEY)).ok_or_else(|| {
+        upgrade.zip(request.head.headers.typed_get::<SecWebsocketKey>()).ok_or_else(|| {
             invalid("this route requires a WebSocket")
                 .hint("proxies must forward the Upgrade header")
         })?;
     request.server.sockets.accept(request.meta().clone(), own_app(&request)?, upgrade)?;
 
     let protocol = [(header::CONNECTION, "Upgrade"), (header::UPGRADE, "websocket")];
-    let proof = [(header::SEC_WEBSOCKET_ACCEPT, derive_accept_key(key.as_bytes()))];
-    Ok((StatusCode::SWITCHING_PROTOCOLS, protocol, proof).into_response())
+    let mut response = (StatusCode::SWITCHING_PROTOCOLS, protocol).into_response();
+    response.headers_mut().typed_insert(SecWebsocketAccept::from(key));
+    Ok(response)
 }
 
 /// Has another app play videos, or those in one series, folder or playlist.

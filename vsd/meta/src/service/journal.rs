@@ -2,7 +2,6 @@
 
 use std::time::{Duration, Instant};
 
-use itertools::Itertools;
 use openraft::EntryPayload;
 use vs_core::{
     codec,
@@ -237,7 +236,8 @@ impl Meta {
 impl MetaNode {
     pub(super) fn sole_voter(&self) -> Option<NodeId> {
         let members = self.leadership.metrics().membership_config;
-        members.voter_ids().exactly_one().ok().map(NodeId)
+        let [voter] = Vec::from_iter(members.voter_ids())[..] else { return None };
+        Some(NodeId(voter))
     }
 
     fn keeps_journal(&self) -> bool {

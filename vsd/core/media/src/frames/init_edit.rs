@@ -1,6 +1,5 @@
 //! Replaces boxes in an init segment that ffmpeg has written, and keeps all else.
 
-use itertools::Itertools;
 use vs_core::media::boxes::{VISUAL_ENTRY_BYTES, boxes};
 
 use super::mp4::{boxed, delay_edit};
@@ -17,7 +16,7 @@ pub(crate) fn with_delay(init: &[u8], delay: u32) -> Option<Vec<u8>> {
 pub(crate) fn with_codec_config(init: &[u8], kind: &[u8; 4], config: &[u8]) -> Option<Vec<u8>> {
     let in_stsd = |stsd: &[u8]| {
         let (stsd_fields, entries) = stsd.split_at_checked(STSD_FIELD_BYTES)?;
-        let (entry_kind, entry) = boxes(entries).exactly_one().ok()?;
+        let [(entry_kind, entry)] = Vec::from_iter(boxes(entries))[..] else { return None };
 
         let (entry_fields, children) = entry.split_at_checked(VISUAL_ENTRY_BYTES)?;
         let children = replace(children, &[kind], &|_| Some(config.to_vec()))?;

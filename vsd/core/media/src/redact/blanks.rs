@@ -3,7 +3,6 @@
 use std::{collections::BTreeSet, ops::Range};
 
 use bytes::{Bytes, BytesMut};
-use itertools::Itertools;
 
 use super::error::RedactError;
 
@@ -116,7 +115,9 @@ impl BlanksBuilder {
 
     /// Returns where the blanks so far begin, in ascending order.
     pub(super) fn sorted_starts(&self) -> Vec<u64> {
-        self.blanks.list.iter().map(|blank| blank.range.start).sorted().collect()
+        let mut starts = Vec::from_iter(self.blanks.list.iter().map(|blank| blank.range.start));
+        starts.sort_unstable();
+        starts
     }
 
     fn push(&mut self, blank: Blank) {
