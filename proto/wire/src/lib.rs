@@ -32,6 +32,7 @@ mod session;
 mod site;
 mod states;
 mod status;
+mod unary;
 
 pub use crate::{
     convert::{

@@ -48,6 +48,9 @@ fn generated_code_is_current() {
         .expect("code is generated");
     fs::write(fresh.path().join("vs.v1.bin"), prost::Message::encode_to_vec(&descriptors))
         .expect("written");
+    let code = fresh.path().join("vs.v1.rs");
+    let generated = fs::read_to_string(&code).expect("the generator wrote it");
+    fs::write(code, with_shared_unary_calls(&generated)).expect("written");
 
     for name in ["vs.v1.rs", "vs.v1.bin"] {
         let made = fs::read(fresh.path().join(name)).expect("the generator wrote it");
@@ -60,4 +63,21 @@ fn generated_code_is_current() {
         assert!(std::env::var_os("VS_FIX").is_some(), "{name} is stale: run `make fix`");
         fs::write(&kept, made).expect("written");
     }
+}
+
+/// Points the clients and servers of all unary RPCs at `src/unary.rs`. The generator has no option
+/// for this, because its choice of a codec applies to streaming RPCs too.
+fn with_shared_unary_calls(generated: &str) -> String {
+    const CODEC: &str = "tonic_prost::ProstCodec::default()";
+
+    // Each RPC names the codec once, and then makes its one call.
+    let mut pieces = generated.split(CODEC);
+    let mut code = pieces.next().unwrap_or_default().to_owned();
+    for rpc in pieces {
+        code += if rpc.contains(".unary(") { "crate::unary::SharedCodec" } else { CODEC };
+        code += &rpc
+            .replace("self.inner.unary(", "crate::unary::call(&mut self.inner, ")
+            .replace("grpc.unary(method,", "grpc.unary(crate::unary::Handler::new(method),");
+    }
+    code
 }

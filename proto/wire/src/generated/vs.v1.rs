@@ -1032,11 +1032,11 @@ pub mod upload_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Upload/Begin");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "Begin"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Says which files the library has, so that uploading them would change nothing but `@last`. It does not verify their copies.
         pub async fn find_known(
@@ -1054,11 +1054,11 @@ pub mod upload_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Upload/FindKnown");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "FindKnown"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Appends data in order; the first message gives the offset. Responses acknowledge durable data.
         pub async fn append(
@@ -1095,11 +1095,11 @@ pub mod upload_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Upload/Finish");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "Finish"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The session's progress until it ends.
         pub async fn watch(
@@ -1135,11 +1135,11 @@ pub mod upload_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Upload/Abort");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "Abort"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn list_sessions(
             &mut self,
@@ -1156,13 +1156,13 @@ pub mod upload_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Upload/ListSessions",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "ListSessions"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Reads all that the library has stored of an upload's video. If that fails, the next upload of the file replaces it.
         pub async fn verify_stored(
@@ -1177,13 +1177,13 @@ pub mod upload_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Upload/VerifyStored",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "VerifyStored"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -1363,7 +1363,7 @@ pub mod upload_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = BeginSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1373,7 +1373,7 @@ pub mod upload_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -1406,7 +1406,7 @@ pub mod upload_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FindKnownSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1416,7 +1416,7 @@ pub mod upload_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -1495,7 +1495,7 @@ pub mod upload_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FinishSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1505,7 +1505,7 @@ pub mod upload_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -1584,7 +1584,7 @@ pub mod upload_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AbortSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1594,7 +1594,7 @@ pub mod upload_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -1629,7 +1629,7 @@ pub mod upload_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListSessionsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1639,7 +1639,7 @@ pub mod upload_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -1672,7 +1672,7 @@ pub mod upload_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = VerifyStoredSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1682,7 +1682,7 @@ pub mod upload_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -3208,11 +3208,11 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/ListVideos");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "ListVideos"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn get_video(
             &mut self,
@@ -3226,11 +3226,11 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/GetVideo");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "GetVideo"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn edit_video(
             &mut self,
@@ -3244,11 +3244,11 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/EditVideo");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "EditVideo"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Moves a video to the trash. RestoreVideo undoes this until the video expires.
         pub async fn trash_video(
@@ -3263,11 +3263,11 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/TrashVideo");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "TrashVideo"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn restore_video(
             &mut self,
@@ -3281,11 +3281,11 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/RestoreVideo");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "RestoreVideo"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Deletes a video permanently.
         pub async fn purge_video(
@@ -3300,11 +3300,11 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/PurgeVideo");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "PurgeVideo"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Adds subtitles or a poster at once, or opens a job that makes renditions. Tracks belong to the asset.
         pub async fn add_track(
@@ -3322,11 +3322,11 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/AddTrack");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "AddTrack"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn remove_track(
             &mut self,
@@ -3343,11 +3343,11 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/RemoveTrack");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "RemoveTrack"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Opens a job that makes the tracks anew from the original. Added subtitles and the poster stay.
         pub async fn reprocess_video(
@@ -3365,13 +3365,13 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Meta/ReprocessVideo",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "ReprocessVideo"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn get_manifest(
             &mut self,
@@ -3385,11 +3385,11 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/GetManifest");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "GetManifest"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// An encoded manifest part, whose SHA-256 is in the manifest.
         pub async fn get_part(
@@ -3407,11 +3407,11 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/GetPart");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "GetPart"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The fragments of 64 segments of a video or audio track. Not found while a video of an earlier release is not indexed yet.
         pub async fn get_fragments(
@@ -3429,11 +3429,11 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/GetFragments");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "GetFragments"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Opens a client session. Mutating calls carry the metadata `vs-client` (the session's UUID) and `vs-seq` (1, 2, 3 …,
         /// one call at a time). A call retried with the same number, on any node, is applied once and returns the original
@@ -3453,11 +3453,11 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/OpenClient");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "OpenClient"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn close_client(
             &mut self,
@@ -3474,11 +3474,11 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/CloseClient");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "CloseClient"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Counts a playback start. Views are committed in batches about once a second; the call returns after the commit,
         /// unless it sets `no_wait`. Counting is at least once: a retry after a lost response may count twice.
@@ -3497,11 +3497,11 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/CountView");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "CountView"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Overrides a video's scheme. The scheme belongs to the asset, so it applies to all videos that share the asset.
         pub async fn set_redundancy(
@@ -3516,11 +3516,11 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/SetRedundancy");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "SetRedundancy"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Lists the current and desired scheme of videos, with the reason.
         pub async fn list_redundancy(
@@ -3538,13 +3538,13 @@ pub mod meta_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Meta/ListRedundancy",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "ListRedundancy"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -3776,7 +3776,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListVideosSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -3786,7 +3786,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -3819,7 +3819,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetVideoSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -3829,7 +3829,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -3862,7 +3862,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = EditVideoSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -3872,7 +3872,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -3905,7 +3905,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = TrashVideoSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -3915,7 +3915,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -3948,7 +3948,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RestoreVideoSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -3958,7 +3958,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -3991,7 +3991,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = PurgeVideoSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4001,7 +4001,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4034,7 +4034,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AddTrackSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4044,7 +4044,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4077,7 +4077,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RemoveTrackSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4087,7 +4087,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4120,7 +4120,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ReprocessVideoSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4130,7 +4130,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4163,7 +4163,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetManifestSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4173,7 +4173,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4206,7 +4206,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetPartSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4216,7 +4216,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4249,7 +4249,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetFragmentsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4259,7 +4259,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4292,7 +4292,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = OpenClientSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4302,7 +4302,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4335,7 +4335,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CloseClientSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4345,7 +4345,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4378,7 +4378,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CountViewSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4388,7 +4388,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4423,7 +4423,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetRedundancySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4433,7 +4433,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4468,7 +4468,7 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListRedundancySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4478,7 +4478,7 @@ pub mod meta_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -5319,11 +5319,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/Secure");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "Secure"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn get_identity(
             &mut self,
@@ -5337,11 +5337,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/GetIdentity");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "GetIdentity"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The only call that needs no token.
         pub async fn login(
@@ -5356,11 +5356,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/Login");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "Login"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Logs in the device that shows a code. A dry run tells which device that is.
         pub async fn approve_login(
@@ -5375,13 +5375,13 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Access/ApproveLogin",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "ApproveLogin"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Between nodes: the devices with this code that wait at this gateway.
         pub async fn find_devices(
@@ -5396,11 +5396,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/FindDevices");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "FindDevices"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn list_accounts(
             &mut self,
@@ -5417,13 +5417,13 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Access/ListAccounts",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "ListAccounts"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn add_account(
             &mut self,
@@ -5437,11 +5437,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/AddAccount");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "AddAccount"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn set_account(
             &mut self,
@@ -5455,11 +5455,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/SetAccount");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "SetAccount"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn remove_account(
             &mut self,
@@ -5473,14 +5473,14 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Access/RemoveAccount",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Access", "RemoveAccount"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Only an admin gets their members.
         pub async fn list_groups(
@@ -5498,11 +5498,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/ListGroups");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "ListGroups"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Creates a group.
         pub async fn add_group(
@@ -5517,11 +5517,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/AddGroup");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "AddGroup"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn set_group(
             &mut self,
@@ -5535,11 +5535,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/SetGroup");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "SetGroup"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn remove_group(
             &mut self,
@@ -5553,11 +5553,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/RemoveGroup");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "RemoveGroup"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Changes the caller's own password, and ends the account's other sessions.
         pub async fn change_password(
@@ -5572,14 +5572,14 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Access/ChangePassword",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Access", "ChangePassword"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn create_token(
             &mut self,
@@ -5593,11 +5593,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/CreateToken");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "CreateToken"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn list_tokens(
             &mut self,
@@ -5614,11 +5614,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/ListTokens");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "ListTokens"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn revoke_token(
             &mut self,
@@ -5632,11 +5632,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/RevokeToken");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "RevokeToken"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Lets links play again that a restore has suspended, and returns them.
         pub async fn resume_links(
@@ -5654,11 +5654,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/ResumeLinks");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "ResumeLinks"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn set_viewers(
             &mut self,
@@ -5675,11 +5675,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/SetViewers");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "SetViewers"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn set_owner(
             &mut self,
@@ -5696,11 +5696,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/SetOwner");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "SetOwner"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn list_audit(
             &mut self,
@@ -5717,11 +5717,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/ListAudit");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "ListAudit"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Makes the password with which a phone uploads over WebDAV. It replaces that of a phone with the same name.
         pub async fn add_phone(
@@ -5736,11 +5736,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/AddPhone");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "AddPhone"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The phones that the caller may revoke with RevokeToken.
         pub async fn list_phones(
@@ -5755,11 +5755,11 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/ListPhones");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "ListPhones"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The links and the other videos through which more people can watch a video.
         pub async fn list_exposures(
@@ -5774,14 +5774,14 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Access/ListExposures",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Access", "ListExposures"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Closes some of them, and returns those that are left.
         pub async fn close_exposures(
@@ -5796,14 +5796,14 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Access/CloseExposures",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Access", "CloseExposures"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The links that no longer play these videos, because those were restricted later. ResumeLinks keeps them.
         pub async fn list_stopped_links(
@@ -5818,14 +5818,14 @@ pub mod access_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Access/ListStoppedLinks",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Access", "ListStoppedLinks"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -6086,7 +6086,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SecureSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6096,7 +6096,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6131,7 +6131,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetIdentitySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6141,7 +6141,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6174,7 +6174,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = LoginSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6184,7 +6184,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6219,7 +6219,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ApproveLoginSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6229,7 +6229,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6264,7 +6264,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FindDevicesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6274,7 +6274,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6309,7 +6309,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListAccountsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6319,7 +6319,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6352,7 +6352,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AddAccountSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6362,7 +6362,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6395,7 +6395,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetAccountSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6405,7 +6405,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6438,7 +6438,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RemoveAccountSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6448,7 +6448,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6481,7 +6481,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListGroupsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6491,7 +6491,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6524,7 +6524,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AddGroupSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6534,7 +6534,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6567,7 +6567,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetGroupSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6577,7 +6577,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6610,7 +6610,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RemoveGroupSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6620,7 +6620,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6655,7 +6655,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ChangePasswordSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6665,7 +6665,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6700,7 +6700,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CreateTokenSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6710,7 +6710,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6743,7 +6743,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListTokensSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6753,7 +6753,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6788,7 +6788,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RevokeTokenSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6798,7 +6798,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6833,7 +6833,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ResumeLinksSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6843,7 +6843,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6876,7 +6876,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetViewersSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6886,7 +6886,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6919,7 +6919,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetOwnerSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6929,7 +6929,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6962,7 +6962,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListAuditSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6972,7 +6972,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -7005,7 +7005,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AddPhoneSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7015,7 +7015,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -7048,7 +7048,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListPhonesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7058,7 +7058,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -7091,7 +7091,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListExposuresSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7101,7 +7101,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -7134,7 +7134,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CloseExposuresSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7144,7 +7144,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -7179,7 +7179,7 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListStoppedLinksSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7189,7 +7189,7 @@ pub mod access_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -7628,11 +7628,11 @@ pub mod tiers_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/ListTiers");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "ListTiers"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Writes, reads and deletes a probe first. A dry run only reads.
         pub async fn add_tier(
@@ -7647,11 +7647,11 @@ pub mod tiers_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/AddTier");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "AddTier"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Absent fields stay as they are.
         pub async fn set_tier(
@@ -7666,11 +7666,11 @@ pub mod tiers_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/SetTier");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "SetTier"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Probes the store, compares its listing with the metadata, and marks the videos that are damaged.
         pub async fn check_tier(
@@ -7685,11 +7685,11 @@ pub mod tiers_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/CheckTier");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "CheckTier"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Controls the reading of all objects, which the leader does in the background.
         pub async fn scrub_tier(
@@ -7704,11 +7704,11 @@ pub mod tiers_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/ScrubTier");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "ScrubTier"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Makes the prefix this library's, which then deletes the objects that it does not know.
         pub async fn claim_tier(
@@ -7723,11 +7723,11 @@ pub mod tiers_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/ClaimTier");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "ClaimTier"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Marks the videos in a tier that cannot be read as damaged, so that they can be restored.
         pub async fn give_up_tier(
@@ -7742,11 +7742,11 @@ pub mod tiers_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/GiveUpTier");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "GiveUpTier"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn remove_tier(
             &mut self,
@@ -7760,11 +7760,11 @@ pub mod tiers_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/RemoveTier");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "RemoveTier"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Asks the leader to write a snapshot of the metadata there.
         pub async fn snapshot_tier(
@@ -7779,11 +7779,11 @@ pub mod tiers_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/SnapshotTier");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "SnapshotTier"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// What the policy would move now.
         pub async fn plan_tiers(
@@ -7798,11 +7798,11 @@ pub mod tiers_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/PlanTiers");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "PlanTiers"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The targets of nightly backups.
         pub async fn list_backup_schedules(
@@ -7820,14 +7820,14 @@ pub mod tiers_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Tiers/ListBackupSchedules",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Tiers", "ListBackupSchedules"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn get_backup_schedule(
             &mut self,
@@ -7841,14 +7841,14 @@ pub mod tiers_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Tiers/GetBackupSchedule",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Tiers", "GetBackupSchedule"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Adds a target, updates the one at the same place, or turns one off.
         pub async fn set_backup_schedule(
@@ -7863,14 +7863,14 @@ pub mod tiers_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Tiers/SetBackupSchedule",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Tiers", "SetBackupSchedule"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -8055,7 +8055,7 @@ pub mod tiers_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListTiersSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8065,7 +8065,7 @@ pub mod tiers_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8098,7 +8098,7 @@ pub mod tiers_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AddTierSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8108,7 +8108,7 @@ pub mod tiers_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8141,7 +8141,7 @@ pub mod tiers_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetTierSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8151,7 +8151,7 @@ pub mod tiers_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8184,7 +8184,7 @@ pub mod tiers_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CheckTierSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8194,7 +8194,7 @@ pub mod tiers_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8227,7 +8227,7 @@ pub mod tiers_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ScrubTierSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8237,7 +8237,7 @@ pub mod tiers_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8270,7 +8270,7 @@ pub mod tiers_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ClaimTierSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8280,7 +8280,7 @@ pub mod tiers_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8313,7 +8313,7 @@ pub mod tiers_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GiveUpTierSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8323,7 +8323,7 @@ pub mod tiers_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8356,7 +8356,7 @@ pub mod tiers_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RemoveTierSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8366,7 +8366,7 @@ pub mod tiers_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8401,7 +8401,7 @@ pub mod tiers_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SnapshotTierSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8411,7 +8411,7 @@ pub mod tiers_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8444,7 +8444,7 @@ pub mod tiers_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = PlanTiersSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8454,7 +8454,7 @@ pub mod tiers_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8489,7 +8489,7 @@ pub mod tiers_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListBackupSchedulesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8499,7 +8499,7 @@ pub mod tiers_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8534,7 +8534,7 @@ pub mod tiers_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetBackupScheduleSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8544,7 +8544,7 @@ pub mod tiers_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8579,7 +8579,7 @@ pub mod tiers_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetBackupScheduleSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8589,7 +8589,7 @@ pub mod tiers_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -10083,11 +10083,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/Status");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "Status"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn list_nodes(
             &mut self,
@@ -10104,11 +10104,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/ListNodes");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "ListNodes"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Sets a node's zone and weight. They survive restarts and override the node's configuration.
         pub async fn set_node(
@@ -10126,11 +10126,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/SetNode");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "SetNode"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Removes a node permanently; its id is never reused. If the node is up, a job drains it first.
         pub async fn remove_node(
@@ -10148,11 +10148,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/RemoveNode");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "RemoveNode"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Moves all data off a node and keeps it empty, or undoes that. Fails if the other nodes lack the space.
         pub async fn drain_node(
@@ -10170,11 +10170,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/DrainNode");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "DrainNode"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Transfers leadership to another voter.
         pub async fn transfer_leadership(
@@ -10192,14 +10192,14 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Admin/TransferLeadership",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Admin", "TransferLeadership"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Takes a metadata snapshot on one node or on all.
         pub async fn take_snapshot(
@@ -10217,11 +10217,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/TakeSnapshot");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "TakeSnapshot"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Compares the state of all members at the same log index.
         pub async fn verify_replicas(
@@ -10239,14 +10239,14 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Admin/VerifyReplicas",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Admin", "VerifyReplicas"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Cluster-wide settings.
         pub async fn list_settings(
@@ -10264,11 +10264,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/ListSettings");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "ListSettings"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn set_setting(
             &mut self,
@@ -10282,11 +10282,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/SetSetting");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "SetSetting"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn get_layout(
             &mut self,
@@ -10303,11 +10303,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/GetLayout");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "GetLayout"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Dry run of a layout change: which data would move where.
         pub async fn plan_layout(
@@ -10325,11 +10325,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/PlanLayout");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "PlanLayout"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Repair progress. Followers forward the call to the leader.
         pub async fn repair_status(
@@ -10347,11 +10347,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/RepairStatus");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "RepairStatus"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn order_repair(
             &mut self,
@@ -10368,11 +10368,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/OrderRepair");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "OrderRepair"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Progress of the move to the current layout. Followers forward the call to the leader.
         pub async fn rebalance_status(
@@ -10390,14 +10390,14 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Admin/RebalanceStatus",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Admin", "RebalanceStatus"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn order_rebalance(
             &mut self,
@@ -10414,14 +10414,14 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Admin/OrderRebalance",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Admin", "OrderRebalance"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Long-running jobs. They survive leader changes.
         pub async fn list_jobs(
@@ -10439,11 +10439,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/ListJobs");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "ListJobs"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn get_job(
             &mut self,
@@ -10457,11 +10457,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/GetJob");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "GetJob"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn control_job(
             &mut self,
@@ -10475,11 +10475,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/ControlJob");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "ControlJob"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Chunk and maintenance calls cover only the node that receives them.
         ///
@@ -10499,11 +10499,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/ListChunks");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "ListChunks"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Returns the state of these chunks, in request order.
         pub async fn get_chunks(
@@ -10521,11 +10521,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/GetChunks");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "GetChunks"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Reads chunks, bypassing the cache, and checks CRC-32C and SHA-256. Streams results in request order.
         pub async fn verify_chunks(
@@ -10566,11 +10566,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/CheckChunks");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "CheckChunks"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Scrub or compaction status of each chunk directory.
         pub async fn get_care(
@@ -10588,11 +10588,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/GetCare");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "GetCare"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn order_care(
             &mut self,
@@ -10609,11 +10609,11 @@ pub mod admin_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Admin/OrderCare");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "OrderCare"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -10920,7 +10920,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = StatusSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -10930,7 +10930,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -10963,7 +10963,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListNodesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -10973,7 +10973,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11006,7 +11006,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetNodeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11016,7 +11016,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11049,7 +11049,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RemoveNodeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11059,7 +11059,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11092,7 +11092,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = DrainNodeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11102,7 +11102,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11137,7 +11137,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = TransferLeadershipSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11147,7 +11147,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11182,7 +11182,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = TakeSnapshotSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11192,7 +11192,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11227,7 +11227,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = VerifyReplicasSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11237,7 +11237,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11272,7 +11272,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListSettingsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11282,7 +11282,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11315,7 +11315,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetSettingSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11325,7 +11325,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11358,7 +11358,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetLayoutSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11368,7 +11368,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11401,7 +11401,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = PlanLayoutSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11411,7 +11411,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11446,7 +11446,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RepairStatusSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11456,7 +11456,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11489,7 +11489,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = OrderRepairSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11499,7 +11499,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11534,7 +11534,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RebalanceStatusSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11544,7 +11544,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11579,7 +11579,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = OrderRebalanceSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11589,7 +11589,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11622,7 +11622,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListJobsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11632,7 +11632,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11665,7 +11665,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetJobSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11675,7 +11675,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11708,7 +11708,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ControlJobSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11718,7 +11718,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11751,7 +11751,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListChunksSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11761,7 +11761,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11794,7 +11794,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetChunksSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11804,7 +11804,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11883,7 +11883,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CheckChunksSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11893,7 +11893,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11926,7 +11926,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetCareSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11936,7 +11936,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11969,7 +11969,7 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = OrderCareSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11979,7 +11979,7 @@ pub mod admin_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -13238,11 +13238,11 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Library/Browse");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "Browse"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The place of an episode in its series, or of a part in its film. Needs no quorum.
         pub async fn get_neighbours(
@@ -13257,14 +13257,14 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Library/GetNeighbours",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Library", "GetNeighbours"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Moves all the videos, or none.
         pub async fn move_videos(
@@ -13282,11 +13282,11 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Library/MoveVideos");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "MoveVideos"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Renames a folder, whose viewers and links move with it. An interrupted call can be retried.
         pub async fn rename_folder(
@@ -13304,14 +13304,14 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Library/RenameFolder",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Library", "RenameFolder"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn set_folder_viewers(
             &mut self,
@@ -13328,14 +13328,14 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Library/SetFolderViewers",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Library", "SetFolderViewers"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Where videos are, and who sees them.
         pub async fn get_audiences(
@@ -13353,14 +13353,14 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Library/GetAudiences",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Library", "GetAudiences"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Finds the videos of files by their names and sizes, without their bytes.
         pub async fn find_files(
@@ -13378,11 +13378,11 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Library/FindFiles");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "FindFiles"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Finds the uploads whose log entries were lost in a recovery of the metadata.
         pub async fn find_lost_uploads(
@@ -13400,14 +13400,14 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Library/FindLostUploads",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Library", "FindLostUploads"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Answers at once, and needs no quorum. Other nodes know the position about a second later.
         pub async fn set_position(
@@ -13422,13 +13422,13 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Library/SetPosition",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "SetPosition"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Absent fields stay as they are, and empty ones are forgotten. Returns all of them.
         pub async fn set_languages(
@@ -13443,14 +13443,14 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Library/SetLanguages",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Library", "SetLanguages"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Sets the kinds of marks that the caller's players skip without asking, and returns them.
         pub async fn choose_skips(
@@ -13465,13 +13465,13 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Library/ChooseSkips",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "ChooseSkips"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Where the videos that the caller sees, or has seen, were downloaded from.
         pub async fn list_sources(
@@ -13489,13 +13489,13 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Library/ListSources",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "ListSources"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Who has played what through this node in the last half minute. Needs no quorum.
         pub async fn list_playbacks(
@@ -13510,14 +13510,14 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Library/ListPlaybacks",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Library", "ListPlaybacks"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Between nodes: a gateway asks the worker that keeps a video's thumbnail.
         pub async fn get_thumbnail(
@@ -13532,14 +13532,14 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Library/GetThumbnail",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Library", "GetThumbnail"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The damaged videos that should be uploaded again now.
         pub async fn list_healable_videos(
@@ -13554,14 +13554,14 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Library/ListHealableVideos",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Library", "ListHealableVideos"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The other videos that `with_related` would reach.
         pub async fn list_related(
@@ -13576,13 +13576,13 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Library/ListRelated",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "ListRelated"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// What the videos of a folder take that the caller sees.
         pub async fn get_disk_usage(
@@ -13597,14 +13597,14 @@ pub mod library_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Library/GetDiskUsage",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Library", "GetDiskUsage"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -13832,7 +13832,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = BrowseSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13842,7 +13842,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -13877,7 +13877,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetNeighboursSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13887,7 +13887,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -13922,7 +13922,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = MoveVideosSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13932,7 +13932,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -13967,7 +13967,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RenameFolderSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13977,7 +13977,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14012,7 +14012,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetFolderViewersSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14022,7 +14022,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14057,7 +14057,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetAudiencesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14067,7 +14067,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14100,7 +14100,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FindFilesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14110,7 +14110,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14145,7 +14145,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FindLostUploadsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14155,7 +14155,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14190,7 +14190,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetPositionSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14200,7 +14200,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14233,7 +14233,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetLanguagesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14243,7 +14243,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14278,7 +14278,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ChooseSkipsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14288,7 +14288,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14323,7 +14323,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListSourcesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14333,7 +14333,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14368,7 +14368,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListPlaybacksSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14378,7 +14378,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14413,7 +14413,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetThumbnailSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14423,7 +14423,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14458,7 +14458,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListHealableVideosSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14468,7 +14468,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14503,7 +14503,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListRelatedSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14513,7 +14513,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14548,7 +14548,7 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetDiskUsageSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14558,7 +14558,7 @@ pub mod library_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -15340,11 +15340,11 @@ pub mod backup_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/ListChanges");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "ListChanges"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Says what a restore is to do with each of these videos. It changes nothing.
         pub async fn judge_videos(
@@ -15359,11 +15359,11 @@ pub mod backup_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/JudgeVideos");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "JudgeVideos"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Keeps the links of a removed video from playing it once it is back, and takes it out of the trash as a private video.
         pub async fn close_video(
@@ -15381,11 +15381,11 @@ pub mod backup_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/CloseVideo");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "CloseVideo"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// For a video that was uploaded again and not changed since. It may be repeated.
         pub async fn restore_video_details(
@@ -15403,14 +15403,14 @@ pub mod backup_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Backup/RestoreVideoDetails",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Backup", "RestoreVideoDetails"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// A page of one table. ListBackups names the tables, so a new one needs no new client.
         pub async fn save_rows(
@@ -15425,11 +15425,11 @@ pub mod backup_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/SaveRows");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "SaveRows"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Merges a page of one table into the library. It may be repeated.
         pub async fn restore_rows(
@@ -15447,11 +15447,11 @@ pub mod backup_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/RestoreRows");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "RestoreRows"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// What this library knows of its backups, and of its own recoveries.
         pub async fn list_backups(
@@ -15466,11 +15466,11 @@ pub mod backup_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/ListBackups");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "ListBackups"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Replaces what it knows of the backup at one place.
         pub async fn note_backup(
@@ -15488,11 +15488,11 @@ pub mod backup_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/NoteBackup");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "NoteBackup"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Says how to reach each backup, and what a backup has to be independent of.
         pub async fn locate_backups(
@@ -15507,14 +15507,14 @@ pub mod backup_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Backup/LocateBackups",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Backup", "LocateBackups"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Has the node that makes a scheduled backup read originals from it, with the keys that it has.
         pub async fn read_backup(
@@ -15529,11 +15529,11 @@ pub mod backup_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/ReadBackup");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "ReadBackup"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Reports what a client has found at the place of a backup.
         pub async fn observe_backup(
@@ -15551,14 +15551,14 @@ pub mod backup_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Backup/ObserveBackup",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Backup", "ObserveBackup"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Forgets a backup, and turns its schedule off. It deletes no files.
         pub async fn forget_backup(
@@ -15573,13 +15573,13 @@ pub mod backup_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Backup/ForgetBackup",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "ForgetBackup"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Returns the position of the log, for a backup to record. It fails if the position that the backup has recorded shows
         /// that the library was rolled back. A sole voter then stops until it is recovered.
@@ -15595,14 +15595,14 @@ pub mod backup_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Backup/CheckBackupPosition",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Backup", "CheckBackupPosition"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -15808,7 +15808,7 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListChangesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -15818,7 +15818,7 @@ pub mod backup_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -15853,7 +15853,7 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = JudgeVideosSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -15863,7 +15863,7 @@ pub mod backup_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -15896,7 +15896,7 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CloseVideoSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -15906,7 +15906,7 @@ pub mod backup_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -15941,7 +15941,7 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RestoreVideoDetailsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -15951,7 +15951,7 @@ pub mod backup_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -15984,7 +15984,7 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SaveRowsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -15994,7 +15994,7 @@ pub mod backup_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -16029,7 +16029,7 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RestoreRowsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -16039,7 +16039,7 @@ pub mod backup_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -16074,7 +16074,7 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListBackupsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -16084,7 +16084,7 @@ pub mod backup_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -16117,7 +16117,7 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = NoteBackupSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -16127,7 +16127,7 @@ pub mod backup_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -16162,7 +16162,7 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = LocateBackupsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -16172,7 +16172,7 @@ pub mod backup_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -16205,7 +16205,7 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ReadBackupSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -16215,7 +16215,7 @@ pub mod backup_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -16248,7 +16248,7 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ObserveBackupSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -16258,7 +16258,7 @@ pub mod backup_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -16293,7 +16293,7 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ForgetBackupSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -16303,7 +16303,7 @@ pub mod backup_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -16338,7 +16338,7 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CheckBackupPositionSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -16348,7 +16348,7 @@ pub mod backup_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -16615,11 +16615,11 @@ pub mod clips_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Clips/MakeClip");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Clips", "MakeClip"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Gives a video the content of another one, which is removed.
         pub async fn replace_content(
@@ -16634,14 +16634,14 @@ pub mod clips_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Clips/ReplaceContent",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Clips", "ReplaceContent"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Changes the dates of recording of all these videos, or of none.
         pub async fn change_dates(
@@ -16656,11 +16656,11 @@ pub mod clips_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Clips/ChangeDates");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Clips", "ChangeDates"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -16799,7 +16799,7 @@ pub mod clips_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = MakeClipSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -16809,7 +16809,7 @@ pub mod clips_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -16844,7 +16844,7 @@ pub mod clips_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ReplaceContentSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -16854,7 +16854,7 @@ pub mod clips_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -16887,7 +16887,7 @@ pub mod clips_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ChangeDatesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -16897,7 +16897,7 @@ pub mod clips_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -17174,14 +17174,14 @@ pub mod playlists_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Playlists/CreatePlaylist",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Playlists", "CreatePlaylist"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn change_playlist(
             &mut self,
@@ -17198,14 +17198,14 @@ pub mod playlists_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Playlists/ChangePlaylist",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Playlists", "ChangePlaylist"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Makes playlists of the folders of an upload whose clips went to other folders. It may be repeated.
         pub async fn keep_albums(
@@ -17220,14 +17220,14 @@ pub mod playlists_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Playlists/KeepAlbums",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Playlists", "KeepAlbums"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -17368,7 +17368,7 @@ pub mod playlists_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CreatePlaylistSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -17378,7 +17378,7 @@ pub mod playlists_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -17413,7 +17413,7 @@ pub mod playlists_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ChangePlaylistSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -17423,7 +17423,7 @@ pub mod playlists_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -17458,7 +17458,7 @@ pub mod playlists_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = KeepAlbumsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -17468,7 +17468,7 @@ pub mod playlists_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -17836,11 +17836,11 @@ pub mod events_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Events/ReadEvents");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Events", "ReadEvents"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn list_sinks(
             &mut self,
@@ -17854,11 +17854,11 @@ pub mod events_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Events/ListSinks");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Events", "ListSinks"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn add_sink(
             &mut self,
@@ -17872,11 +17872,11 @@ pub mod events_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Events/AddSink");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Events", "AddSink"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Absent fields stay as they are.
         pub async fn set_sink(
@@ -17891,11 +17891,11 @@ pub mod events_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Events/SetSink");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Events", "SetSink"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn control_sink(
             &mut self,
@@ -17909,11 +17909,11 @@ pub mod events_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Events/ControlSink");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Events", "ControlSink"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The leader sends one event that is not part of the stream.
         pub async fn test_sink(
@@ -17928,11 +17928,11 @@ pub mod events_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Events/TestSink");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Events", "TestSink"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Sends a test, and adds the notifier if that arrives. TestSink and ControlSink take its name.
         pub async fn add_notifier(
@@ -17947,11 +17947,11 @@ pub mod events_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Events/AddNotifier");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Events", "AddNotifier"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -18106,7 +18106,7 @@ pub mod events_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ReadEventsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -18116,7 +18116,7 @@ pub mod events_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -18149,7 +18149,7 @@ pub mod events_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListSinksSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -18159,7 +18159,7 @@ pub mod events_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -18192,7 +18192,7 @@ pub mod events_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AddSinkSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -18202,7 +18202,7 @@ pub mod events_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -18235,7 +18235,7 @@ pub mod events_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetSinkSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -18245,7 +18245,7 @@ pub mod events_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -18280,7 +18280,7 @@ pub mod events_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ControlSinkSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -18290,7 +18290,7 @@ pub mod events_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -18323,7 +18323,7 @@ pub mod events_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = TestSinkSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -18333,7 +18333,7 @@ pub mod events_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -18366,7 +18366,7 @@ pub mod events_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AddNotifierSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -18376,7 +18376,7 @@ pub mod events_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -18739,14 +18739,14 @@ pub mod fault_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Fault/DescribeFaults",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Fault", "DescribeFaults"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Replaces the node's active faults.
         pub async fn set_faults(
@@ -18764,11 +18764,11 @@ pub mod fault_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Fault/SetFaults");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Fault", "SetFaults"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Simulates bit rot: flips one bit on disk in each of several chunks.
         pub async fn corrupt_chunks(
@@ -18786,13 +18786,13 @@ pub mod fault_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Fault/CorruptChunks",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Fault", "CorruptChunks"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Returns the steps of Raft and of chunk writes since the last call, and records anew.
         pub async fn record_steps(
@@ -18810,11 +18810,11 @@ pub mod fault_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Fault/RecordSteps");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Fault", "RecordSteps"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -18973,7 +18973,7 @@ pub mod fault_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = DescribeFaultsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -18983,7 +18983,7 @@ pub mod fault_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -19016,7 +19016,7 @@ pub mod fault_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetFaultsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -19026,7 +19026,7 @@ pub mod fault_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -19061,7 +19061,7 @@ pub mod fault_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CorruptChunksSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -19071,7 +19071,7 @@ pub mod fault_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -19104,7 +19104,7 @@ pub mod fault_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RecordStepsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -19114,7 +19114,7 @@ pub mod fault_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -19267,14 +19267,14 @@ pub mod supervisor_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Supervisor/ListProcesses",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Supervisor", "ListProcesses"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Kills or freezes a node for a given time.
         pub async fn strike(
@@ -19289,11 +19289,11 @@ pub mod supervisor_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Supervisor/Strike");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Supervisor", "Strike"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Starts a node that is not running, also one that was killed by hand, or continues a frozen one.
         pub async fn revive(
@@ -19308,11 +19308,11 @@ pub mod supervisor_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Supervisor/Revive");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Supervisor", "Revive"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Starts one more node, on the next port. It joins the cluster by itself.
         pub async fn add_node(
@@ -19327,11 +19327,11 @@ pub mod supervisor_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Supervisor/AddNode");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Supervisor", "AddNode"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -19479,7 +19479,7 @@ pub mod supervisor_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListProcessesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -19489,7 +19489,7 @@ pub mod supervisor_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -19522,7 +19522,7 @@ pub mod supervisor_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = StrikeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -19532,7 +19532,7 @@ pub mod supervisor_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -19565,7 +19565,7 @@ pub mod supervisor_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ReviveSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -19575,7 +19575,7 @@ pub mod supervisor_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -19610,7 +19610,7 @@ pub mod supervisor_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AddNodeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -19620,7 +19620,7 @@ pub mod supervisor_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -19944,11 +19944,11 @@ pub mod files_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Files/NameFiles");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Files", "NameFiles"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Says which companions the library has already.
         pub async fn plan_files(
@@ -19966,11 +19966,11 @@ pub mod files_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Files/PlanFiles");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Files", "PlanFiles"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Lists a folder as it was uploaded, with the folders below it.
         pub async fn list_files(
@@ -20175,7 +20175,7 @@ pub mod files_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = NameFilesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -20185,7 +20185,7 @@ pub mod files_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -20218,7 +20218,7 @@ pub mod files_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = PlanFilesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -20228,7 +20228,7 @@ pub mod files_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -20927,11 +20927,11 @@ pub mod live_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/CreateStream");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "CreateStream"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Lists the streams that the caller can see: live ones, scheduled ones, and then those that ended most recently.
         pub async fn list_streams(
@@ -20946,11 +20946,11 @@ pub mod live_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/ListStreams");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "ListStreams"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn get_stream(
             &mut self,
@@ -20964,11 +20964,11 @@ pub mod live_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/GetStream");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "GetStream"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn control_stream(
             &mut self,
@@ -20982,11 +20982,11 @@ pub mod live_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/ControlStream");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "ControlStream"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn add_channel(
             &mut self,
@@ -21000,11 +21000,11 @@ pub mod live_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/AddChannel");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "AddChannel"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Lists the channels that the caller can see, sorted by name.
         pub async fn list_channels(
@@ -21019,11 +21019,11 @@ pub mod live_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/ListChannels");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "ListChannels"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn get_channel(
             &mut self,
@@ -21037,11 +21037,11 @@ pub mod live_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/GetChannel");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "GetChannel"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn control_channel(
             &mut self,
@@ -21055,13 +21055,13 @@ pub mod live_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Live/ControlChannel",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "ControlChannel"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn read_chat(
             &mut self,
@@ -21075,11 +21075,11 @@ pub mod live_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/ReadChat");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "ReadChat"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn post_message(
             &mut self,
@@ -21093,11 +21093,11 @@ pub mod live_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/PostMessage");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "PostMessage"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn moderate_chat(
             &mut self,
@@ -21111,11 +21111,11 @@ pub mod live_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/ModerateChat");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "ModerateChat"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Adds messages of a backup to a video that has no others.
         pub async fn restore_messages(
@@ -21130,14 +21130,14 @@ pub mod live_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Live/RestoreMessages",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Live", "RestoreMessages"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Between nodes: the frames of a take, from its last keyframe but one.
         pub async fn relay(
@@ -21177,11 +21177,11 @@ pub mod live_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/Release");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "Release"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -21371,7 +21371,7 @@ pub mod live_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CreateStreamSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -21381,7 +21381,7 @@ pub mod live_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -21414,7 +21414,7 @@ pub mod live_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListStreamsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -21424,7 +21424,7 @@ pub mod live_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -21457,7 +21457,7 @@ pub mod live_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetStreamSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -21467,7 +21467,7 @@ pub mod live_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -21502,7 +21502,7 @@ pub mod live_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ControlStreamSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -21512,7 +21512,7 @@ pub mod live_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -21545,7 +21545,7 @@ pub mod live_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AddChannelSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -21555,7 +21555,7 @@ pub mod live_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -21588,7 +21588,7 @@ pub mod live_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListChannelsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -21598,7 +21598,7 @@ pub mod live_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -21631,7 +21631,7 @@ pub mod live_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetChannelSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -21641,7 +21641,7 @@ pub mod live_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -21676,7 +21676,7 @@ pub mod live_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ControlChannelSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -21686,7 +21686,7 @@ pub mod live_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -21719,7 +21719,7 @@ pub mod live_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ReadChatSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -21729,7 +21729,7 @@ pub mod live_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -21762,7 +21762,7 @@ pub mod live_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = PostMessageSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -21772,7 +21772,7 @@ pub mod live_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -21805,7 +21805,7 @@ pub mod live_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ModerateChatSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -21815,7 +21815,7 @@ pub mod live_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -21850,7 +21850,7 @@ pub mod live_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RestoreMessagesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -21860,7 +21860,7 @@ pub mod live_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -21939,7 +21939,7 @@ pub mod live_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ReleaseSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -21949,7 +21949,7 @@ pub mod live_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -22486,13 +22486,13 @@ pub mod operations_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Operations/ListLogs",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Operations", "ListLogs"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn list_events(
             &mut self,
@@ -22506,14 +22506,14 @@ pub mod operations_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Operations/ListEvents",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Operations", "ListEvents"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The checks of `vsctl doctor` for this node.
         pub async fn check_node(
@@ -22528,14 +22528,14 @@ pub mod operations_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Operations/CheckNode",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Operations", "CheckNode"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Runs the checks of `vsctl doctor` for the whole cluster.
         pub async fn check_cluster(
@@ -22550,14 +22550,14 @@ pub mod operations_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Operations/CheckCluster",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Operations", "CheckCluster"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn get_upgrade(
             &mut self,
@@ -22571,14 +22571,14 @@ pub mod operations_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Operations/GetUpgrade",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Operations", "GetUpgrade"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Raises the cluster version now.
         pub async fn finish_upgrade(
@@ -22593,14 +22593,14 @@ pub mod operations_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Operations/FinishUpgrade",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Operations", "FinishUpgrade"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// A file for `vsd snapshot load`.
         pub async fn save_snapshot(
@@ -22643,14 +22643,14 @@ pub mod operations_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Operations/AcceptClusterSize",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Operations", "AcceptClusterSize"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// A backup of all videos has just been completed.
         pub async fn record_backup(
@@ -22665,14 +22665,14 @@ pub mod operations_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Operations/RecordBackup",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Operations", "RecordBackup"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn hide_node(
             &mut self,
@@ -22686,13 +22686,13 @@ pub mod operations_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Operations/HideNode",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Operations", "HideNode"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The videos that would be damaged without one disk of the node that answers.
         pub async fn list_disk_videos(
@@ -22707,14 +22707,14 @@ pub mod operations_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Operations/ListDiskVideos",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Operations", "ListDiskVideos"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Adds, drains or removes a disk of the node that answers, or turns its mirror on or off. The copying goes on afterwards.
         pub async fn change_disks(
@@ -22729,14 +22729,14 @@ pub mod operations_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Operations/ChangeDisks",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Operations", "ChangeDisks"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// What the node that answers still has to copy between its disks.
         pub async fn get_disk_work(
@@ -22751,14 +22751,14 @@ pub mod operations_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Operations/GetDiskWork",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Operations", "GetDiskWork"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Deletes the given-up histories of the node that answers, with their chunks. Returns what it has kept of them.
         pub async fn release_given_up(
@@ -22773,14 +22773,14 @@ pub mod operations_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Operations/ReleaseGivenUp",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Operations", "ReleaseGivenUp"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -22982,7 +22982,7 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListLogsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -22992,7 +22992,7 @@ pub mod operations_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -23025,7 +23025,7 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListEventsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -23035,7 +23035,7 @@ pub mod operations_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -23068,7 +23068,7 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CheckNodeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -23078,7 +23078,7 @@ pub mod operations_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -23111,7 +23111,7 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CheckClusterSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -23121,7 +23121,7 @@ pub mod operations_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -23156,7 +23156,7 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetUpgradeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -23166,7 +23166,7 @@ pub mod operations_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -23201,7 +23201,7 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FinishUpgradeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -23211,7 +23211,7 @@ pub mod operations_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -23293,7 +23293,7 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AcceptClusterSizeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -23303,7 +23303,7 @@ pub mod operations_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -23338,7 +23338,7 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RecordBackupSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -23348,7 +23348,7 @@ pub mod operations_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -23383,7 +23383,7 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = HideNodeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -23393,7 +23393,7 @@ pub mod operations_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -23428,7 +23428,7 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListDiskVideosSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -23438,7 +23438,7 @@ pub mod operations_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -23473,7 +23473,7 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ChangeDisksSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -23483,7 +23483,7 @@ pub mod operations_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -23518,7 +23518,7 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetDiskWorkSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -23528,7 +23528,7 @@ pub mod operations_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -23563,7 +23563,7 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ReleaseGivenUpSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -23573,7 +23573,7 @@ pub mod operations_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -23973,11 +23973,11 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Peer/Vote");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Peer", "Vote"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn append(
             &mut self,
@@ -23991,11 +23991,11 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Peer/Append");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Peer", "Append"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn install_snapshot(
             &mut self,
@@ -24009,14 +24009,14 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Peer/InstallSnapshot",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Peer", "InstallSnapshot"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Pre-vote: asks whether the caller would win an election, without changing any term (Raft dissertation, 9.6).
         pub async fn poll(
@@ -24031,11 +24031,11 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Peer/Poll");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Peer", "Poll"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// From the leader, during a leadership transfer: starts an election at once.
         pub async fn elect(
@@ -24050,11 +24050,11 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Peer/Elect");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Peer", "Elect"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// To the leader: transfers leadership to another voter.
         pub async fn hand_over(
@@ -24072,11 +24072,11 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Peer/HandOver");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Peer", "HandOver"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// To the leader: appends a command to the log.
         pub async fn propose(
@@ -24094,11 +24094,11 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Peer/Propose");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Peer", "Propose"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// To the leader: the index that a linearizable read has to wait for.
         pub async fn read_index(
@@ -24116,11 +24116,11 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Peer/ReadIndex");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Peer", "ReadIndex"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// To the leader, once a second: reports the node's status and returns the cluster view.
         pub async fn heartbeat(
@@ -24138,11 +24138,11 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Peer/Heartbeat");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Peer", "Heartbeat"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The digest of the state right after a marked entry.
         pub async fn digest(
@@ -24157,11 +24157,11 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Peer/Digest");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Peer", "Digest"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Takes a snapshot of this node's state.
         pub async fn snapshot(
@@ -24179,11 +24179,11 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Peer/Snapshot");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Peer", "Snapshot"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Both nodes end up with all keys that seal stored secrets, durably.
         pub async fn exchange_sealing_keys(
@@ -24198,14 +24198,14 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Peer/ExchangeSealingKeys",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Peer", "ExchangeSealingKeys"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Adds the calling node to the cluster. Idempotent for the same key.
         pub async fn join(
@@ -24220,11 +24220,11 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Peer/Join");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Peer", "Join"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -24427,7 +24427,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = VoteSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -24437,7 +24437,7 @@ pub mod peer_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -24470,7 +24470,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AppendSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -24480,7 +24480,7 @@ pub mod peer_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -24513,7 +24513,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = InstallSnapshotSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -24523,7 +24523,7 @@ pub mod peer_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -24556,7 +24556,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = PollSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -24566,7 +24566,7 @@ pub mod peer_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -24599,7 +24599,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ElectSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -24609,7 +24609,7 @@ pub mod peer_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -24642,7 +24642,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = HandOverSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -24652,7 +24652,7 @@ pub mod peer_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -24685,7 +24685,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ProposeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -24695,7 +24695,7 @@ pub mod peer_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -24728,7 +24728,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ReadIndexSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -24738,7 +24738,7 @@ pub mod peer_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -24771,7 +24771,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = HeartbeatSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -24781,7 +24781,7 @@ pub mod peer_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -24814,7 +24814,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = DigestSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -24824,7 +24824,7 @@ pub mod peer_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -24857,7 +24857,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SnapshotSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -24867,7 +24867,7 @@ pub mod peer_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -24900,7 +24900,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ExchangeSealingKeysSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -24910,7 +24910,7 @@ pub mod peer_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -24943,7 +24943,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = JoinSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -24953,7 +24953,7 @@ pub mod peer_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -25373,11 +25373,11 @@ pub mod search_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Search/Find");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Search", "Find"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The index that this node searches.
         pub async fn get_index(
@@ -25392,11 +25392,11 @@ pub mod search_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static("/vs.v1.Search/GetIndex");
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Search", "GetIndex"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Has every index built again, and returns at once.
         pub async fn rebuild_index(
@@ -25414,13 +25414,13 @@ pub mod search_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Search/RebuildIndex",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Search", "RebuildIndex"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// The groups of videos that the caller sees and that show one recording. Those that free most come first.
         pub async fn list_duplicates(
@@ -25435,14 +25435,14 @@ pub mod search_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Search/ListDuplicates",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Search", "ListDuplicates"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Turns `duplicates.auto` on, unless an operator has turned it off.
         pub async fn start_fingerprinting(
@@ -25460,14 +25460,14 @@ pub mod search_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Search/StartFingerprinting",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Search", "StartFingerprinting"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         /// Between nodes: these ask the worker that keeps the fingerprints and the vectors.
         pub async fn get_copy_pairs(
@@ -25482,13 +25482,13 @@ pub mod search_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Search/GetCopyPairs",
             );
             let mut req = request.into_request();
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Search", "GetCopyPairs"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
         pub async fn get_seen_assets(
             &mut self,
@@ -25502,14 +25502,14 @@ pub mod search_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::SharedCodec;
             let path = http::uri::PathAndQuery::from_static(
                 "/vs.v1.Search/GetSeenAssets",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Search", "GetSeenAssets"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::call(&mut self.inner, req, path, codec).await
         }
     }
 }
@@ -25672,7 +25672,7 @@ pub mod search_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FindSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -25682,7 +25682,7 @@ pub mod search_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -25715,7 +25715,7 @@ pub mod search_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetIndexSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -25725,7 +25725,7 @@ pub mod search_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -25760,7 +25760,7 @@ pub mod search_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RebuildIndexSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -25770,7 +25770,7 @@ pub mod search_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -25805,7 +25805,7 @@ pub mod search_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListDuplicatesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -25815,7 +25815,7 @@ pub mod search_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -25850,7 +25850,7 @@ pub mod search_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = StartFingerprintingSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -25860,7 +25860,7 @@ pub mod search_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -25895,7 +25895,7 @@ pub mod search_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetCopyPairsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -25905,7 +25905,7 @@ pub mod search_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -25940,7 +25940,7 @@ pub mod search_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetSeenAssetsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::SharedCodec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -25950,7 +25950,7 @@ pub mod search_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
