@@ -175,7 +175,8 @@ fn suggest_mirror(config: &Config) -> Option<String> {
 pub(crate) async fn rejoin(args: &RejoinArgs) -> Result<(), Failure> {
     let config = args.flags.load()?;
     let owner = FileOwner::of_data_dir(&config);
-    let (previous, node) = rejoin_node(&config, &args.members, args.accept_loss).await?;
+    let if_forked = if args.accept_loss { IfForked::DiscardChanges } else { IfForked::Refuse };
+    let (previous, node) = rejoin_node(&config, &args.members, if_forked).await?;
 
     let done = if node == previous {
         format!("✓ {node} has joined the recovered cluster and kept its chunks")
@@ -185,11 +186,18 @@ pub(crate) async fn rejoin(args: &RejoinArgs) -> Result<(), Failure> {
     report(&done, owner.is_some())
 }
 
+/// What a rejoin does with a node that has changes which the cluster has lost.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum IfForked {
+    Refuse,
+    DiscardChanges,
+}
+
 /// Asks the cluster to take a stopped node back. Returns its old id and its new one.
 pub(super) async fn rejoin_node(
     config: &Config,
     named: &[String],
-    accepts_loss: bool,
+    if_forked: IfForked,
 ) -> Result<(NodeId, NodeId), Failure> {
     let root = &config.node.data_dir;
     let members = members_for_rejoin(config, named, MarkerFile::of(config).as_ref())?;
@@ -204,7 +212,7 @@ pub(super) async fn rejoin_node(
 
     let previous = data.identity.node;
     let standing = offline::read_standing(&data.meta(), data.identity.incarnation);
-    if standing == Some(Standing::Forked) && !accepts_loss {
+    if standing == Some(Standing::Forked) && if_forked == IfForked::Refuse {
         let what = format!(
             "{previous} has changes that the cluster has lost, and a rejoin would discard them"
         );

@@ -50,7 +50,9 @@ pub(super) async fn wait_until_migrated(
 pub(super) fn check_raft_runs(meta: &Meta) -> Result<(), Failure> {
     meta.supervisor().check_vital_tasks()?;
     let Some(why) = meta.fatal_error() else { return Ok(()) };
-    Err(Failure::new(ErrorCode::Internal, "this node's metadata service has stopped").because(why))
+    Err(Failure::new(ErrorCode::Internal, "this node's metadata service has stopped")
+        .because(why)
+        .hint("acknowledged changes are safe: fix the cause and start vsd again"))
 }
 
 /// The failure of a node that serves a directory as healthy, although the cluster knows of a fault in it.

@@ -678,12 +678,8 @@ async fn report_failed_fsyncs(
 async fn wait_for_fatal_error(meta: &Meta, restart_needed: &Notify) -> Failure {
     let stopped = async {
         loop {
-            if let Err(failure) = meta.supervisor().check_vital_tasks() {
-                return failure;
-            }
             if let Err(failure) = check_raft_runs(meta) {
-                return failure
-                    .hint("acknowledged changes are safe: fix the cause and start vsd again");
+                return failure;
             }
             if let Err(failure) =
                 ephemeral::check_not_removed(meta).and(meta.check_not_rolled_back())

@@ -97,7 +97,7 @@ pub(super) fn smart(dirs: &[&PathBuf]) -> Check {
     Check::new("disk-smart", lines.join("; "))
         .fail_if(
             verdicts.contains(&Verdict::Failing),
-            "move its videos to a new disk with `vsctl disk replace ID DIR`, or to other nodes with `vsctl node drain NODE`",
+            "move its videos to a new disk with `vsctl disk replace DISK DIR`, or to other nodes with `vsctl node drain NODE`",
         )
         .warn_if(has_bad_logs, "check that the backup is current, and read the logs with `smartctl --all DEVICE`")
         .unknown_if(!is_complete, [lines, vec![unchecked]].concat().join("; "))

@@ -24,8 +24,16 @@ struct Healed {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct DirNotes {
     healed_chunks: u64,
-    /// Whether the node starts without this directory. `None` until a drain has noted either.
-    is_retired: Option<bool>,
+    retirement: Retirement,
+}
+
+/// Whether the node starts without a directory.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Retirement {
+    /// No drain has written or removed the note since the directory was opened.
+    Unknown,
+    Needed,
+    Retired,
 }
 
 /// Whether a directory is being emptied.
@@ -59,11 +67,11 @@ impl DirNotes {
     }
 
     pub(super) fn of(dir: &Directory) -> Self {
-        Self { healed_chunks: dir.counters.healed.load(Relaxed), is_retired: None }
+        Self { healed_chunks: dir.counters.healed.load(Relaxed), retirement: Retirement::Unknown }
     }
 
     pub(super) fn is_retired(self) -> bool {
-        self.is_retired == Some(true)
+        self.retirement == Retirement::Retired
     }
 
     /// Writes what has changed.
@@ -81,9 +89,9 @@ impl DirNotes {
 
         // A mirror may fall back on a directory that was empty already.
         if drain == Drain::Suspended || dir.stats().chunks > 0 {
-            if self.is_retired != Some(false) {
+            if self.retirement != Retirement::Needed {
                 remove_file_if_exists(dir.path(), IS_RETIRED)?;
-                self.is_retired = Some(false);
+                self.retirement = Retirement::Needed;
             }
             return Ok(());
         }
@@ -91,7 +99,7 @@ impl DirNotes {
         // The journal of a given-up history does not move with its chunks, so the disk is needed until it is released.
         if !self.is_retired() && archive::list(dir.path()).is_empty() {
             write(dir.path(), IS_RETIRED, "")?;
-            self.is_retired = Some(true);
+            self.retirement = Retirement::Retired;
         }
         Ok(())
     }

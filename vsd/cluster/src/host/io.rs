@@ -53,7 +53,7 @@ const WARNING_INTERVAL: Duration = Duration::from_secs(600);
 /// that the chunks which each sends are counted apart.
 #[derive(Debug)]
 pub struct DaemonHost {
-    pub meta: Meta,
+    pub(crate) meta: Meta,
     store: Arc<ChunkStore>,
     pub buckets: Arc<Buckets>,
     chunks: ChunkClient,

@@ -90,7 +90,8 @@ impl EncodeTasks {
         F: Future<Output = ()> + Send + 'static,
     {
         let own_tools = tools.clone();
-        let task = tools.host.meta.supervisor().restarting(name, move || work(own_tools.clone()));
+        let task =
+            tools.library.meta.supervisor().restarting(name, move || work(own_tools.clone()));
         self.tasks.spawn(self.stop.clone().run_until_cancelled_owned(task));
     }
 }

@@ -25,7 +25,7 @@ use super::{
     log::{LogError, RaftLog},
     peers::Peers,
     state::StateStore,
-    types::{LeaderId, LogId, Standing, TWO_HISTORIES_REMEDY, Vote},
+    types::{HAS_FORKED, LeaderId, LogId, Standing, TWO_HISTORIES_REMEDY, Vote},
 };
 
 /// How long a leader may take to prove that it has a quorum.
@@ -66,16 +66,41 @@ struct Shared {
     log: RaftLog,
     state: StateStore,
     peers: Peers,
-    current: Mutex<Current>,
+    phase: Mutex<Phase>,
     /// Held while a leader is asked for its quorum.
     confirming: tokio::sync::Mutex<()>,
 }
 
+/// The [`Standing`], with the progress of a restored node, which is not stored.
 #[derive(Clone, Copy)]
-struct Current {
-    standing: Standing,
-    /// The entry that a restored node has to apply, once a leader is confirmed. Its id contains the term and the id of that leader.
-    catch_up_to: Option<LogId>,
+enum Phase {
+    Member,
+    /// The node is restored, and no quorum has confirmed a leader yet.
+    AwaitingLeader,
+    /// The node is restored, and votes again once it has applied `target`. That id contains the
+    /// term and the id of the confirmed leader.
+    CatchingUp {
+        target: LogId,
+    },
+    Forked,
+}
+
+impl Phase {
+    fn first_of(standing: Standing) -> Self {
+        match standing {
+            Standing::Member => Self::Member,
+            Standing::Restored => Self::AwaitingLeader,
+            Standing::Forked => Self::Forked,
+        }
+    }
+
+    fn standing(self) -> Standing {
+        match self {
+            Self::Member => Standing::Member,
+            Self::AwaitingLeader | Self::CatchingUp { .. } => Standing::Restored,
+            Self::Forked => Standing::Forked,
+        }
+    }
 }
 
 impl StandingGuard {
@@ -83,18 +108,23 @@ impl StandingGuard {
         let standing = log.standing(peers.me().incarnation)?;
         log_standing(standing);
 
-        let current = Mutex::new(Current { standing, catch_up_to: None });
-        Ok(Self(Arc::new(Shared { log, state, peers, current, confirming: Default::default() })))
+        let phase = Mutex::new(Phase::first_of(standing));
+        Ok(Self(Arc::new(Shared { log, state, peers, phase, confirming: Default::default() })))
     }
 
+    /// Returns the standing. A restored node that has caught up becomes a member here.
     pub(crate) fn standing(&self) -> Standing {
-        let Current { standing, catch_up_to } = *lock(&self.0.current);
-        if catch_up_to.is_some() && self.applied() >= catch_up_to {
+        if let Phase::CatchingUp { target } = self.phase()
+            && self.applied() >= Some(target)
+        {
             tracing::info!("this node has caught up with the cluster, and votes again");
             self.change(Standing::Restored, Standing::Member);
-            return lock(&self.0.current).standing;
         }
-        standing
+        self.phase().standing()
+    }
+
+    fn phase(&self) -> Phase {
+        *lock(&self.0.phase)
     }
 
     /// Records that this node has lost entries which it had synced.
@@ -150,20 +180,19 @@ impl StandingGuard {
     async fn is_confirmed(&self, claim: &LeaderClaim) -> bool {
         let _confirming = self.0.confirming.lock().await;
         let leader = claim.vote.leader_id;
-        let current = *lock(&self.0.current);
-        match current {
-            Current { standing: Standing::Restored, catch_up_to: None } => {}
-            Current { standing: Standing::Restored, catch_up_to: Some(target) } => {
-                return leader >= target.leader_id;
-            }
-            Current { standing, .. } => return standing == Standing::Member,
+        match self.phase() {
+            Phase::Member => return true,
+            Phase::Forked => return false,
+            Phase::CatchingUp { target } => return leader >= target.leader_id,
+            Phase::AwaitingLeader => {}
         }
 
         let Some(index) = self.confirmed_index(claim.vote).await else { return false };
-        let mut current = lock(&self.0.current);
-        let is_restored = current.standing == Standing::Restored;
+        let mut phase = lock(&self.0.phase);
+        let is_restored = phase.standing() == Standing::Restored;
         if is_restored {
-            current.catch_up_to = Some(LogId::new(leader, index.max(claim.acknowledged)));
+            *phase =
+                Phase::CatchingUp { target: LogId::new(leader, index.max(claim.acknowledged)) };
         }
         is_restored
     }
@@ -223,12 +252,12 @@ impl StandingGuard {
 
     /// Changes the standing, unless another caller has changed it meanwhile.
     fn change(&self, from: Standing, to: Standing) {
-        let mut current = lock(&self.0.current);
-        if current.standing != from || from == to {
+        let mut phase = lock(&self.0.phase);
+        if phase.standing() != from || from == to {
             return;
         }
 
-        *current = Current { standing: to, catch_up_to: None };
+        *phase = Phase::first_of(to);
         log_standing(to);
         // A log that cannot be written stops Raft.
         let _ = self.0.log.set_standing(self.0.peers.me().incarnation, to);
@@ -242,9 +271,8 @@ fn log_standing(standing: Standing) {
             "the metadata of this node was rolled back to an older state; it does not vote until it has caught up \
              with a majority of the other voters"
         ),
-        Standing::Forked => tracing::error!(
-            "two histories: this node has changes that the cluster has lost, so it has left the cluster and deletes \
-             nothing; {TWO_HISTORIES_REMEDY}"
-        ),
+        Standing::Forked => {
+            tracing::error!("{HAS_FORKED} and deletes nothing; {TWO_HISTORIES_REMEDY}")
+        }
     }
 }

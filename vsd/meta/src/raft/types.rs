@@ -68,6 +68,10 @@ impl From<Standing> for v1::Standing {
     }
 }
 
+/// What a node that has forked says about itself.
+pub(crate) const HAS_FORKED: &str =
+    "two histories: this node has changes that the cluster has lost, so it has left the cluster";
+
 /// What an operator does about a node that has forked.
 pub const TWO_HISTORIES_REMEDY: &str = "do not rejoin or remove it yet, and follow \"Two histories\" in the guide's \
      operate/disaster-recovery.md";
@@ -180,10 +184,7 @@ impl std::fmt::Display for QuorumReport {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let need = self.voters / 2 + 1;
         if self.has_forked {
-            write!(
-                f,
-                "two histories: this node has changes that the cluster has lost, so it has left the cluster"
-            )
+            f.write_str(HAS_FORKED)
         } else if self.reachable < need {
             write!(
                 f,

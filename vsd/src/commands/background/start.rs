@@ -42,7 +42,7 @@ use crate::commands::{
     config_flags::{ConfigFlags, install_hint_target, with_file_of_only_node},
     file_owner::{FileOwner, check_access},
     healthcheck::wait_until_ready,
-    init::{create_node, rejoin_node},
+    init::{IfForked, create_node, rejoin_node},
     serve::cannot_listen,
 };
 
@@ -272,7 +272,7 @@ async fn join(config: &Config, members: &[String]) -> Result<(), Failure> {
     };
     match data_dir::load_identity(&config.node.data_dir) {
         Ok(known) if is_refusal_of_removed(&refusal, known.node) => {
-            let (previous, node) = rejoin_node(config, members, false).await?;
+            let (previous, node) = rejoin_node(config, members, IfForked::Refuse).await?;
             print(&format!("{previous} was removed from this cluster, and rejoins as {node}\n"))
         }
         _ => Err(refusal),

@@ -22,7 +22,6 @@ use vsd_base::{
     boxed,
     metrics::Metrics,
     poll::{BEAT, next_poll},
-    system::free_bytes,
 };
 
 use super::{disk::STAT_BLOCK_BYTES, file_system::Quirks};
@@ -79,10 +78,10 @@ impl MetaReserve {
     /// metadata can be opened.
     pub fn open(meta: &Path) -> Self {
         let path = meta.join("reserve");
-        let whole_bytes =
-            disk_space(meta).map_or(RESERVE_BYTES_MAX, |(total, _)| reserve_bytes(total));
+        let space = disk_space(meta);
+        let whole_bytes = space.map_or(RESERVE_BYTES_MAX, |(total, _)| reserve_bytes(total));
         let is_whole = disk_bytes(&path) >= whole_bytes;
-        if !is_whole && free_bytes(meta).is_some_and(|free| free < RELEASE_BELOW_BYTES) {
+        if !is_whole && space.is_some_and(|(_, free)| free < RELEASE_BELOW_BYTES) {
             // If this fails, opening the metadata reports the full disk.
             let _ = fs::remove_file(&path);
         }
