@@ -1,6 +1,6 @@
 //! Processes as `/proc` shows them.
 
-use std::{collections::HashMap, fs};
+use std::{collections::HashMap, fs, iter, path::PathBuf};
 
 use nix::{
     sys::signal::{Signal, kill},
@@ -32,6 +32,24 @@ pub fn descendants(of: u32) -> Vec<Process> {
         }
     }
     found
+}
+
+/// Lists the command lines of a process and its descendants, and where in the kernel each of their
+/// threads waits. A hang is often too rare to repeat under a debugger.
+#[must_use]
+pub fn describe_threads(of: u32) -> String {
+    let read = |path: PathBuf| fs::read_to_string(path).unwrap_or_default().replace('\0', " ");
+
+    let mut lines = Vec::new();
+    for pid in iter::once(of).chain(descendants(of).iter().map(|process| process.pid)) {
+        let folder = PathBuf::from(format!("/proc/{pid}"));
+        lines.push(format!("{pid}: {}", read(folder.join("cmdline"))));
+        for thread in fs::read_dir(folder.join("task")).into_iter().flatten().flatten() {
+            let name = read(thread.path().join("comm"));
+            lines.push(format!("  {} in {}", name.trim_end(), read(thread.path().join("wchan"))));
+        }
+    }
+    lines.join("\n")
 }
 
 fn all() -> Vec<Process> {

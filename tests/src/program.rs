@@ -16,7 +16,10 @@ use nix::sys::signal::Signal;
 use serde_json::Value;
 
 pub use crate::build::build_dir;
-use crate::{process::signal, wait::TIMEOUT};
+use crate::{
+    process::{describe_threads, signal},
+    wait::TIMEOUT,
+};
 
 /// The shortest and the longest time between two checks whether a process has ended.
 const POLL: Duration = Duration::from_millis(3);
@@ -142,8 +145,9 @@ impl Running {
                 break status;
             }
             if started.elapsed() > planned + TIMEOUT {
+                let threads = describe_threads(self.pid());
                 let _ = self.child.kill();
-                panic!("the command hangs: {}", self.command);
+                panic!("the command hangs: {}\n{threads}", self.command);
             }
             thread::sleep((started.elapsed() / 20).clamp(POLL, POLL_MAX));
         };
