@@ -13,6 +13,7 @@ pub mod codec;
 pub mod crc;
 pub mod derived;
 pub mod embed;
+pub mod erased;
 pub mod error;
 pub mod event_type;
 pub mod group;

@@ -6,6 +6,7 @@ use axum::http::HeaderMap;
 use headers::{Authorization, HeaderMapExt, authorization::Basic};
 use moka::future::Cache;
 use vs_core::{
+    erased::Erased,
     error::{ErrorCode, Failure},
     hash::Hash,
     token::Token,
@@ -29,14 +30,14 @@ const WRONG_PASSWORD_HINT: &str =
 pub struct BasicLogins {
     passwords: Arc<Passwords>,
     /// By the salted hash of name and password.
-    checked: Cache<Hash, Credential>,
+    checked: Erased<Cache<Hash, Credential>>,
     salt: [u8; 32],
 }
 
 impl BasicLogins {
     pub fn new(passwords: Arc<Passwords>) -> Self {
         let checked = Cache::builder().max_capacity(REMEMBERED_MAX).time_to_live(REMEMBER).build();
-        Self { passwords, checked, salt: rand::random() }
+        Self { passwords, checked: Erased::new(checked), salt: rand::random() }
     }
 
     /// `None` if the request has no such header. With a token, the name does not matter.

@@ -3,7 +3,9 @@
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use moka::future::Cache;
-use vs_core::{error::Failure, hash::Hash, id::AccountId, token::Secret, unit::millis};
+use vs_core::{
+    erased::Erased, error::Failure, hash::Hash, id::AccountId, token::Secret, unit::millis,
+};
 use vsd_base::{boxed, call::Call, config::Config, metrics::Metrics, system::wall_ms};
 use vsd_core_state::meta::{
     AccessCommand, ExternalProfile, View,
@@ -41,7 +43,7 @@ pub struct Logins {
     pub devices: DeviceLogins,
     pub provider: Option<Provider>,
     /// By the hash of the JWT. Whether it has expired or was revoked is still checked for each request.
-    verified: Cache<Hash, Credential>,
+    verified: Erased<Cache<Hash, Credential>>,
 }
 
 impl Logins {
@@ -52,10 +54,9 @@ impl Logins {
             registrations: Registrations::new(),
             devices: DeviceLogins::default(),
             provider: Provider::of(config)?,
-            verified: Cache::builder()
-                .max_capacity(VERIFIED_MAX)
-                .time_to_live(VERIFIED_FOR)
-                .build(),
+            verified: Erased::new(
+                Cache::builder().max_capacity(VERIFIED_MAX).time_to_live(VERIFIED_FOR).build(),
+            ),
         })
     }
 

@@ -7,6 +7,7 @@ use axum::http::{HeaderMap, StatusCode};
 use moka::{future::Cache, policy::EvictionPolicy};
 use uuid::Uuid;
 use vs_core::{
+    erased::Erased,
     error::{ErrorCode, Failure},
     hash::Hash,
 };
@@ -26,12 +27,12 @@ type FileKey = (Hash, Hash);
 
 /// The failure of each `PUT`, by its file and the lock that it has named, if any.
 #[derive(Debug)]
-pub(crate) struct FailedPuts(Cache<(FileKey, Option<Uuid>), Failure>);
+pub(crate) struct FailedPuts(Erased<Cache<(FileKey, Option<Uuid>), Failure>>);
 
 impl Default for FailedPuts {
     fn default() -> Self {
         let cache = Cache::builder().max_capacity(PUTS_MAX).time_to_live(REMEMBER_FOR);
-        Self(cache.eviction_policy(EvictionPolicy::lru()).build())
+        Self(Erased::new(cache.eviction_policy(EvictionPolicy::lru()).build()))
     }
 }
 

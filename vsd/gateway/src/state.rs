@@ -20,6 +20,7 @@ use jiff::tz::TimeZone;
 use moka::{future::Cache, policy::EvictionPolicy};
 use tokio::sync::{Semaphore, watch};
 use vs_core::{
+    erased::Erased,
     error::Failure,
     hash::Hash,
     id::{AssetId, NodeId, Version, VideoId},
@@ -71,7 +72,7 @@ struct MediaKey {
 }
 
 /// The metadata files that Finder has sent over WebDAV, by their sender and path.
-pub(crate) type FinderFiles = Cache<(Hash, Hash), Bytes>;
+pub(crate) type FinderFiles = Erased<Cache<(Hash, Hash), Bytes>>;
 
 const FINDER_FILES_BYTES_MAX: u64 = 16 << 20;
 const FINDER_FILE_TTL: Duration = Duration::from_secs(600);
@@ -84,14 +85,14 @@ pub(crate) type Shared = State<Arc<Gateway>>;
 /// The services that the routes call, and the caches and limits of this gateway.
 #[derive(Debug)]
 pub struct Gateway {
-    node: Node,
-    pub access: AccessService,
-    pub(crate) operations: OperationsService,
+    node: Erased<Node>,
+    pub access: Erased<AccessService>,
+    pub(crate) operations: Erased<OperationsService>,
 
     /// The last checks of this node, and when they were made.
     node_checks: tokio::sync::Mutex<Option<(Instant, Vec<v1::Check>)>>,
     banner: tokio::sync::Mutex<Option<(Instant, String)>>,
-    media: Cache<MediaKey, Arc<Media>>,
+    media: Erased<Cache<MediaKey, Arc<Media>>>,
     playing: Memo<VideoId, (Arc<VideoRecord>, Arc<Media>)>,
     pub(crate) finder_files: FinderFiles,
     pub(crate) failed_puts: FailedPuts,
@@ -131,13 +132,13 @@ impl Gateway {
 
         Self {
             playing: Memo::new(operations.node.meta.watch_applied()),
-            node: operations.node.clone(),
-            access,
-            operations,
+            node: Erased::new(operations.node.clone()),
+            access: Erased::new(access),
+            operations: Erased::new(operations),
             node_checks: Default::default(),
             banner: Default::default(),
-            media: media.build(),
-            finder_files: finder_files.build(),
+            media: Erased::new(media.build()),
+            finder_files: Erased::new(finder_files.build()),
             failed_puts: FailedPuts::default(),
             served_bytes: ServedBytes::default(),
             all_served_bytes: Arc::default(),

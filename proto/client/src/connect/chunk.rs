@@ -17,6 +17,7 @@ use hyper_util::{
 use tokio::{task::spawn_blocking, time::timeout};
 use vs_core::{
     crc::Crc,
+    erased::Erased,
     hash::{ChunkHash, Hash},
     id::{AssetId, NodeId},
     limit::CHUNK_BYTES_MAX,
@@ -158,7 +159,7 @@ pub enum ChunkCheck {
 #[derive(Clone, Debug)]
 pub struct ChunkClient {
     connector: Connector,
-    http: HttpClient<Dialer, Body>,
+    http: Erased<HttpClient<Dialer, Body>>,
     /// How long a node may keep a reader of groups waiting before another one is asked.
     pub(crate) stall_timeout: Duration,
     pub(crate) check: ChunkCheck,
@@ -188,7 +189,7 @@ impl ChunkClient {
             .build(Dialer::new(connector.clone(), tcp, CONNECT_TIMEOUT));
         Self {
             connector: connector.clone(),
-            http,
+            http: Erased::new(http),
             stall_timeout: STALL_TIMEOUT,
             check: ChunkCheck::EachChunk,
         }

@@ -10,6 +10,7 @@ use std::{
 
 use tonic::{metadata::AsciiMetadataValue, transport::Uri};
 use vs_core::{
+    erased::Erased,
     id::ClusterId,
     sync::{read_lock, write_lock},
 };
@@ -21,7 +22,7 @@ use super::tls::Credentials;
 /// Clones share their settings, so that a log-in, a renewed certificate or the switch to TLS
 /// reaches all clients that exist already. The default makes plain connections to any cluster.
 #[derive(Clone, Debug, Default)]
-pub struct Connector(Arc<Settings>);
+pub struct Connector(Erased<Settings>);
 
 #[derive(Debug, Default)]
 struct Settings {
@@ -45,7 +46,7 @@ impl Connector {
     pub fn of_node(advertised: String, local: SocketAddr) -> Self {
         let local = format!("http://{local}").parse().ok();
         let own_addrs = local.map(|local| OwnAddrs { advertised, local });
-        Self(Arc::new(Settings { own_addrs, ..Settings::default() }))
+        Self(Erased::new(Settings { own_addrs, ..Settings::default() }))
     }
 
     /// Makes all later connections use TLS with these credentials.

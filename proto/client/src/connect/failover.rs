@@ -11,6 +11,7 @@ use tokio::time::{sleep, timeout};
 use tonic::Status;
 use tracing::debug;
 use vs_core::{
+    erased::Erased,
     error::{ErrorCode, Failure},
     id::ClusterId,
     sync::lock,
@@ -36,7 +37,7 @@ const RECONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 pub struct FailoverClient {
     connector: Connector,
     members_file: Option<Arc<MembersFile>>,
-    inner: Arc<Mutex<Inner>>,
+    inner: Erased<Mutex<Inner>>,
 }
 
 #[derive(Debug)]
@@ -108,7 +109,7 @@ impl FailoverClient {
         Self {
             connector: connector.clone(),
             members_file: None,
-            inner: Arc::new(Mutex::new(inner)),
+            inner: Erased::new(Mutex::new(inner)),
         }
     }
 
@@ -129,7 +130,7 @@ impl FailoverClient {
             members: None,
             assumed_cluster: None,
         };
-        Self { connector, members_file: None, inner: Arc::new(Mutex::new(inner)) }
+        Self { connector, members_file: None, inner: Erased::new(Mutex::new(inner)) }
     }
 
     #[must_use]

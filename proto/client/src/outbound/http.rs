@@ -20,7 +20,7 @@ use hyper_util::{
     rt::{TokioExecutor, TokioTimer},
 };
 use tokio::time::timeout;
-use vs_core::error::Failure;
+use vs_core::{erased::Erased, error::Failure};
 
 use super::server::{Server, ServerDialer};
 
@@ -44,7 +44,7 @@ pub enum ExchangeError {
 pub struct HttpClient {
     server: Arc<Server>,
     host_header: HeaderValue,
-    client: Client<ServerDialer, RequestBody>,
+    client: Erased<Client<ServerDialer, RequestBody>>,
 }
 
 impl HttpClient {
@@ -60,7 +60,7 @@ impl HttpClient {
             .build(ServerDialer(Arc::clone(&server)));
 
         let host_header = server.authority().try_into().expect("the host of a URI is printable");
-        Ok(Self { server, host_header, client })
+        Ok(Self { server, host_header, client: Erased::new(client) })
     }
 
     /// Sends a request whose URI is a path, and reads the whole response within `time_limit`.

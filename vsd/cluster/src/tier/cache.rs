@@ -11,7 +11,7 @@ use std::{
 use bytes::Bytes;
 use moka::{future::Cache, notification::RemovalCause, policy::EvictionPolicy};
 use tokio::task::block_in_place;
-use vs_core::{cipher::StorageKey, hash::Hash, id::AssetId};
+use vs_core::{cipher::StorageKey, erased::Erased, hash::Hash, id::AssetId};
 use vsd_base::system::free_bytes;
 use vsd_core_engine::storage::ChunkKey;
 
@@ -27,7 +27,7 @@ pub(super) struct DiskCache {
     /// The key of encryption at rest.
     key: Option<StorageKey>,
     /// The length of each file. Removing an entry deletes its file.
-    files: Cache<ChunkKey, u64>,
+    files: Erased<Cache<ChunkKey, u64>>,
 }
 
 impl DiskCache {
@@ -48,7 +48,7 @@ impl DiskCache {
                 }
             })
             .build();
-        Self { folder, key, files }
+        Self { folder, key, files: Erased::new(files) }
     }
 
     /// Takes over the files of an earlier process, and deletes those that have another key or none.
@@ -103,7 +103,7 @@ impl DiskCache {
     pub(super) async fn retain(&self, mut is_wanted: impl FnMut(AssetId) -> bool) {
         let mut needed =
             free_bytes(&self.folder).map_or(0, |free| FREE_BYTES_MIN.saturating_sub(free));
-        for (chunk, bytes) in &self.files {
+        for (chunk, bytes) in self.files.iter() {
             if needed > 0 || !is_wanted(chunk.asset) {
                 self.files.invalidate(&*chunk).await;
                 needed = needed.saturating_sub(bytes);

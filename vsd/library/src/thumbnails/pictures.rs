@@ -12,6 +12,7 @@ use futures::{
 use moka::{future::Cache, policy::EvictionPolicy};
 use tokio::sync::Semaphore;
 use vs_core::{
+    erased::Erased,
     error::{ErrorCode, Failure},
     hash::Hash,
     manifest::{Track, TrackKind},
@@ -39,7 +40,7 @@ pub struct Pictures {
     ffmpeg: Arc<FfmpegRunner>,
     slots: Semaphore,
     /// By the hash of what they are made of, and a name.
-    recent: Cache<(Hash, String), Bytes>,
+    recent: Erased<Cache<(Hash, String), Bytes>>,
 }
 
 impl Pictures {
@@ -48,7 +49,7 @@ impl Pictures {
             .max_capacity(cache_bytes)
             .eviction_policy(EvictionPolicy::lru())
             .weigher(|_, image: &Bytes| image.len().try_into().unwrap_or(u32::MAX));
-        Self { ffmpeg, slots: Semaphore::new(PROCESSES_MAX), recent: recent.build() }
+        Self { ffmpeg, slots: Semaphore::new(PROCESSES_MAX), recent: Erased::new(recent.build()) }
     }
 
     pub fn cached_bytes(&self) -> u64 {

@@ -15,6 +15,7 @@ use tokio_util::{
     task::TaskTracker,
 };
 use vs_core::{
+    erased::Erased,
     error::{ErrorCode, Failure},
     id::{AssetId, NodeId, UploadId, VideoId},
     state::NodeState,
@@ -166,7 +167,7 @@ impl LiveSession {
 /// The uploader role of this node; cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Uploader {
-    pub(super) inner: Arc<Inner>,
+    pub(super) inner: Erased<Inner>,
 }
 
 /// The state that the clones of an [`Uploader`] share.
@@ -212,7 +213,7 @@ impl Uploader {
             options,
             meta,
         };
-        Self { inner: Arc::new(inner) }
+        Self { inner: Erased::new(inner) }
     }
 
     /// Workers share it, so that ffmpeg is asked for its version only once.

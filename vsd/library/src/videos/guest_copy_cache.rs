@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use moka::future::Cache;
 use tokio::sync::Semaphore;
-use vs_core::hash::Hash;
+use vs_core::{erased::Erased, hash::Hash};
 use vsd_core_media::redact::{Blanks, Substitute};
 
 const CACHE_BYTES: u64 = 256 << 20;
@@ -81,7 +81,7 @@ impl Verdict {
 /// The copies that this node has worked out, by the hashes of their sources.
 #[derive(Debug)]
 pub(super) struct GuestCopies {
-    pub(super) cache: Cache<Hash, Verdict>,
+    pub(super) cache: Erased<Cache<Hash, Verdict>>,
     pub(super) check_slots: Semaphore,
 }
 
@@ -90,6 +90,6 @@ impl Default for GuestCopies {
         let cache = Cache::builder().max_capacity(CACHE_BYTES).weigher(|_, verdict: &Verdict| {
             (ENTRY_BYTES + verdict.memory_bytes()).try_into().unwrap_or(u32::MAX)
         });
-        Self { cache: cache.build(), check_slots: Semaphore::new(CHECKS_MAX) }
+        Self { cache: Erased::new(cache.build()), check_slots: Semaphore::new(CHECKS_MAX) }
     }
 }

@@ -6,7 +6,7 @@ use std::sync::{
 };
 
 use jiff::tz::TimeZone;
-use vs_core::{error::Failure, id::VideoId};
+use vs_core::{erased::Erased, error::Failure, id::VideoId};
 use vs_library::dates::{
     calendar::CalendarDay,
     date::{Clock, DateSource, LocalDate, RecordedDate},
@@ -30,7 +30,7 @@ use super::{
 pub struct Library {
     pub(crate) meta: Meta,
     /// Writes the chunks of subtitles and posters that are added later.
-    pub(super) host: Arc<DaemonHost>,
+    pub(super) host: Erased<Arc<DaemonHost>>,
     views: ViewCounter,
     pub zone: LibraryZone,
     pub positions: Arc<Positions>,
@@ -52,7 +52,7 @@ impl Library {
             views: ViewCounter::start(meta.clone()),
             zone: LibraryZone(config.time_zone().unwrap_or(TimeZone::UTC)),
             meta,
-            host,
+            host: Erased::new(host),
         }
     }
 

@@ -9,6 +9,7 @@ use moka::{future::Cache, policy::EvictionPolicy};
 use tokio::{task::block_in_place, time::timeout};
 use vs_client::span::Span;
 use vs_core::{
+    erased::Erased,
     error::{ErrorCode, Failure},
     hash::ChunkHash,
     id::{AssetId, Version},
@@ -40,7 +41,7 @@ enum Purpose {
 pub struct UnstoredChunks {
     library: Library,
     reader: Arc<NodeReader>,
-    open: Cache<(AssetId, Version), Arc<OpenVideo>>,
+    open: Erased<Cache<(AssetId, Version), Arc<OpenVideo>>>,
 }
 
 impl UnstoredChunks {
@@ -54,7 +55,7 @@ impl UnstoredChunks {
             })
             .time_to_live(OPEN_VIDEO_TTL)
             .build();
-        Self { library, reader, open }
+        Self { library, reader, open: Erased::new(open) }
     }
 
     /// Reads a chunk without the caches, to check that it can be. `None` if the asset has no such

@@ -6,7 +6,7 @@
 
 use std::{
     sync::{
-        Arc, Mutex, MutexGuard,
+        Mutex, MutexGuard,
         atomic::{AtomicBool, Ordering},
     },
     time::{Duration, Instant},
@@ -16,6 +16,7 @@ use futures::FutureExt;
 use openraft::{RaftMetrics, ServerState, rt::WatchReceiver, type_config::alias::WatchReceiverOf};
 use tokio::sync::Notify;
 use vs_core::{
+    erased::Erased,
     id::NodeId,
     sync::lock,
     unit::{DAY_MS, millis},
@@ -63,7 +64,7 @@ pub(crate) struct ElectionStats {
 
 /// What this node knows about the leader, and its election timer. Clones share their state.
 #[derive(Clone)]
-pub(crate) struct Leadership(Arc<Inner>);
+pub(crate) struct Leadership(Erased<Inner>);
 
 struct Inner {
     node: NodeId,
@@ -112,7 +113,7 @@ impl Leadership {
             leaderless_since: None,
         });
 
-        Self(Arc::new(Inner {
+        Self(Erased::new(Inner {
             node,
             peers,
             standing,

@@ -12,7 +12,7 @@ use std::{
     io,
     net::{IpAddr, SocketAddr},
     path::{Path, PathBuf},
-    sync::{Arc, Mutex, OnceLock},
+    sync::{Mutex, OnceLock},
     time::{Duration, Instant},
 };
 
@@ -37,6 +37,7 @@ use vs_client::{
     span::add_traceparent,
 };
 use vs_core::{
+    erased::Erased,
     error::{ErrorCode, Failure},
     id::{ClusterId, NodeId},
     sync::lock,
@@ -104,7 +105,14 @@ struct Link {
 
 /// Connections to the other nodes, made when they are first needed; clones share them.
 #[derive(Clone)]
-pub struct Peers(Arc<Inner>);
+pub struct Peers(Erased<Inner>);
+
+/// How far a follower has synced the log of one leader. A later term outranks a higher index.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Acknowledged {
+    term: u64,
+    index: u64,
+}
 
 struct Inner {
     identity: PeerIdentity,
@@ -120,8 +128,8 @@ struct Inner {
     links: Mutex<HashMap<NodeId, Link>>,
     /// When each node last answered the leader's entries or heartbeats.
     last_answers: Mutex<HashMap<NodeId, Instant>>,
-    /// The highest index that each node has acknowledged to this one as its leader, and in which term.
-    acknowledged: Mutex<HashMap<NodeId, (u64, u64)>>,
+    /// The latest entry that each node has acknowledged to this one as its leader.
+    acknowledged: Mutex<HashMap<NodeId, Acknowledged>>,
     /// The nodes whose last response to this leader said that they have another history.
     forked: Mutex<BTreeSet<NodeId>>,
     /// This node's data directory, for the command in a log line.
@@ -156,7 +164,7 @@ impl Peers {
         threads: Handle,
     ) -> Self {
         let data_dir = data_dir.unwrap_or(Path::new(".")).to_owned();
-        Self(Arc::new(Inner {
+        Self(Erased::new(Inner {
             removal_witness: OnceLock::new(),
             identity: me,
             connector,
@@ -252,13 +260,13 @@ impl Peers {
     pub(crate) fn record_acknowledged(&self, node: NodeId, term: u64, index: u64) {
         let mut acknowledged = lock(&self.0.acknowledged);
         let highest = acknowledged.entry(node).or_default();
-        *highest = (term, index).max(*highest);
+        *highest = Acknowledged { term, index }.max(*highest);
     }
 
     /// The highest index that a follower has acknowledged in this term. Another leader may have truncated earlier ones.
     pub(crate) fn acknowledged(&self, node: NodeId, term: u64) -> u64 {
         match lock(&self.0.acknowledged).get(&node) {
-            Some(&(of_term, index)) if of_term == term => index,
+            Some(latest) if latest.term == term => latest.index,
             _ => 0,
         }
     }

@@ -34,6 +34,7 @@ use openraft::{
 use tokio::{sync::watch, task::spawn_blocking};
 use vs_core::{
     backoff::Backoff,
+    erased::Erased,
     id::NodeId,
     sync::{lock, read_lock, write_lock},
 };
@@ -63,7 +64,7 @@ const LOG_ROOM_BYTES: u64 = 1 << 20;
 /// The wait before a snapshot that failed is tried again: the first, and the longest.
 const BACKOFF: Backoff = Backoff { first: Duration::from_secs(1), max: Duration::from_secs(60) };
 
-pub(crate) type Raft = openraft::Raft<TypeConfig, StateStore>;
+pub(crate) type Raft = Erased<openraft::Raft<TypeConfig, StateStore>>;
 
 /// The state machine store. Clones share it.
 #[derive(Clone)]

@@ -3,6 +3,8 @@
 //! Invariant: a reader gets a catalog together with the state that it was made of. The changed keys are taken only under
 //! the write lock, so whoever holds the read lock and finds none has a current catalog.
 
+use std::sync::Arc;
+
 use tokio::sync::{OwnedRwLockReadGuard, OwnedRwLockWriteGuard};
 use vsd_base::boxed;
 use vsd_core_catalog::videos::Catalog;
@@ -28,14 +30,14 @@ impl Meta {
     }
 
     async fn catalog_if_current(&self) -> Option<(StateRead, LockedCatalog)> {
-        let kept = self.catalog.clone().read_owned().await;
+        let kept = Arc::clone(&self.catalog).read_owned().await;
         let catalog = OwnedRwLockReadGuard::try_map(kept, Option::as_ref).ok()?;
         Some((self.inner.state.generation().read_if_unchanged()?, catalog))
     }
 
     async fn update_catalog(&self) -> Result<(StateRead, LockedCatalog), MetaError> {
         let node = self.inner.clone();
-        let mut kept = self.catalog.clone().write_owned().await;
+        let mut kept = Arc::clone(&self.catalog).write_owned().await;
 
         let updated = tokio::task::spawn_blocking(move || {
             let (state, changed) = node.state.generation().read_changes();

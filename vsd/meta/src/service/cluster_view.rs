@@ -13,6 +13,7 @@ use std::{
 
 use tokio::sync::watch;
 use vs_core::{
+    erased::Erased,
     id::{Epoch, NodeId},
     state::NodeState,
     sync::lock,
@@ -78,7 +79,7 @@ pub type NodeInfoSource = Box<dyn Fn() -> v1::NodeInfo + Send + Sync>;
 
 /// Keeps the cluster's status up to date. Clones share their state.
 #[derive(Clone)]
-pub(crate) struct ClusterMonitor(Arc<Inner>);
+pub(crate) struct ClusterMonitor(Erased<Inner>);
 
 struct Inner {
     leadership: Leadership,
@@ -112,7 +113,7 @@ impl ClusterMonitor {
         meta_dir: PathBuf,
     ) -> Self {
         let incidents = IncidentLog::new(leadership.node(), incidents::file::load(&meta_dir));
-        Self(Arc::new(Inner {
+        Self(Erased::new(Inner {
             leadership,
             peers,
             state,

@@ -12,6 +12,7 @@ use tokio::{
 use tokio_util::sync::CancellationToken;
 use vs_client::connect::Connector;
 use vs_core::{
+    erased::Erased,
     error::Failure,
     id::{ClusterId, NodeId},
     layout::{Layout, LayoutNode},
@@ -75,10 +76,10 @@ pub struct StaleRead {
 /// The metadata of this node. Clones share it.
 #[derive(Clone)]
 pub struct Meta {
-    pub(super) inner: Arc<MetaNode>,
-    threads: Arc<RaftRuntime>,
+    pub(super) inner: Erased<Arc<MetaNode>>,
+    threads: Erased<RaftRuntime>,
     /// `None` until it is built, and after a failed update.
-    pub(super) catalog: Arc<RwLock<Option<Catalog>>>,
+    pub(super) catalog: Erased<Arc<RwLock<Option<Catalog>>>>,
 }
 
 /// The threads of Raft; they end with the last clone.
@@ -128,7 +129,11 @@ impl Meta {
                     handle,
                     stop: inner.stop.clone(),
                 };
-                Ok(Self { inner, threads: Arc::new(threads), catalog: Arc::default() })
+                Ok(Self {
+                    inner: Erased::new(inner),
+                    threads: Erased::new(threads),
+                    catalog: Erased::default(),
+                })
             }
             Err(error) => {
                 runtime.shutdown_background();
@@ -139,7 +144,7 @@ impl Meta {
 
     /// Serves connections of other nodes.
     pub fn acceptor(&self) -> PeerAcceptor {
-        PeerAcceptor::new(self.inner.clone(), self.threads.handle.clone())
+        PeerAcceptor::new(Arc::clone(&self.inner), self.threads.handle.clone())
     }
 
     /// Applies a command of this node. A command that the rules forbid gets a rejection as its

@@ -13,6 +13,7 @@ use openraft::{BasicNode, Config, ServerState, SnapshotPolicy};
 use tokio::{runtime::Handle, sync::watch};
 use tokio_util::sync::CancellationToken;
 use vs_core::{
+    erased::Erased,
     error::ErrorCode,
     id::{ClusterId, NodeId},
     unit::millis,
@@ -204,8 +205,8 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
     let network =
         NetworkFactory { peers: peers.clone(), guard: guard.clone(), state: state.clone() };
     let config = Arc::new(raft_config(&options, is_sole_voter));
-    let raft = Raft::new(node.0, config, network, log.clone(), state.clone());
-    let raft = raft.await.map_err(|error| OpenError::damaged(&options.dir, error))?;
+    let raft = openraft::Raft::new(node.0, config, network, log.clone(), state.clone());
+    let raft = Erased::new(raft.await.map_err(|error| OpenError::damaged(&options.dir, error))?);
 
     let stop = CancellationToken::new();
     let supervisor = Supervisor::default();
@@ -293,7 +294,7 @@ impl MetaNode {
         tokio::spawn(self.stop.clone().run_until_cancelled_owned(task));
     }
 
-    /// Starts the tasks that change the metadata only by commands, and so can be restarted.
+    /// Starts the periodic tasks. Most change the metadata only by commands, and so can be restarted.
     fn spawn_upkeep(&self, clock: LeaderClock) {
         let housekeeping = self.housekeeping(clock);
         self.spawn(self.supervisor.restarting("housekeeping", move || housekeeping.clone().run()));
