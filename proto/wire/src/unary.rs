@@ -27,14 +27,14 @@ trait Encode: Send + Sync {
     fn encode_into(&self, buffer: &mut EncodeBuf<'_>) -> Result<(), Status>;
 }
 
-impl<M: Message + Send + Sync> Encode for M {
+impl<M: Message> Encode for M {
     fn encode_into(&self, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
         self.encode(buffer).map_err(|error| Status::internal(error.to_string()))
     }
 }
 
 impl Outgoing {
-    fn new(message: impl Message + Send + Sync + 'static) -> Self {
+    fn new(message: impl Message + 'static) -> Self {
         Self(Box::new(message))
     }
 }
@@ -91,7 +91,7 @@ where
     T: GrpcService<Body>,
     T::ResponseBody: codegen::Body + Send + 'static,
     <T::ResponseBody as codegen::Body>::Error: Into<StdError>,
-    In: Message + Send + Sync + 'static,
+    In: Message + 'static,
     Out: Message + Default,
 {
     let response = client.unary(request.map(Outgoing::new), path, codec).await?;
@@ -107,7 +107,7 @@ pub(crate) struct Handler(Box<dyn FnMut(Request<Bytes>) -> Reply + Send>);
 impl Handler {
     pub(crate) fn new<S, In>(mut method: S) -> Self
     where
-        S: UnaryService<In, Response: Message + Send + Sync + 'static, Future: Send + 'static>,
+        S: UnaryService<In, Response: Message + 'static, Future: Send + 'static>,
         S: Send + 'static,
         In: Message + Default,
     {
