@@ -39,3 +39,26 @@ impl DctHasher {
         (0..BITS).filter(|bit| coefficients[*bit] >= median).map(|bit| 1 << bit).sum()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Indexes on disk contain hashes from the crate `image_hasher`, which first enlarged a picture
+    /// to 16 by 16 pixels. A lookup finds every key that differs in at most seven bits.
+    #[test]
+    fn stored_hashes_differ_in_at_most_two_bits() {
+        let stored: [u64; 4] = [
+            0x26f4_d431_01b9_fd95,
+            0x7749_f698_26e4_704d,
+            0x4d31_1671_79e1_e9c5,
+            0xfa5b_2259_41fc_7087,
+        ];
+
+        for (seed, stored) in (1..).zip(stored) {
+            let level = |cell| 64 + (cell * cell * (2 * seed + 1) + cell * seed) % 127;
+            let hash = DctHasher::new().hash(std::array::from_fn(|cell| level(cell) as f32));
+            assert!((hash ^ stored).count_ones() <= 2, "picture {seed} has the hash {hash:#x}");
+        }
+    }
+}
