@@ -9,6 +9,7 @@ use std::{
     io::ErrorKind,
     os::{fd::OwnedFd, unix::process::ExitStatusExt},
     path::{Path, PathBuf},
+    pin::pin,
     process::{ExitStatus, Stdio},
     time::Duration,
 };
@@ -24,7 +25,7 @@ use tokio::{
     net::unix::pipe,
     process::{Child, ChildStderr, ChildStdin, ChildStdout, Command},
     task::JoinHandle,
-    time::timeout,
+    time::{Instant, timeout, timeout_at},
 };
 use vs_core::error::{ErrorCode, Failure};
 use vsd_base::{boxed, config::MediaConfig};
@@ -38,7 +39,7 @@ use vsd_core_media::{
     },
 };
 
-use super::{limits::Limits, recorded, spawner};
+use super::{limits::Limits, recorded, spawner, starvation::SchedulerTimes};
 
 /// Containers that are opened, by ffmpeg's names. Playlists and anything else that names other
 /// files are not among them, and so neither is `mlv`. `mjpeg` would take photos.
@@ -308,31 +309,46 @@ impl ChildReadError {
     }
 }
 
-/// Limits the time without output, and the whole time.
+/// Limits the time that a child gives no output, and its whole time.
 #[derive(Debug)]
 pub(crate) struct ReadDeadline {
+    pid: u32,
     stall: Duration,
     total: Duration,
-    end: tokio::time::Instant,
+    end: Instant,
 }
 
 impl ReadDeadline {
-    pub(crate) fn new(media: &MediaConfig) -> Self {
+    pub(crate) fn new(media: &MediaConfig, child: &ChildProcess) -> Self {
+        let pid = child.child.id().unwrap_or_default();
         let total = media.timeout.0;
-        Self { stall: media.stall_timeout.0, total, end: tokio::time::Instant::now() + total }
+        Self { pid, stall: media.stall_timeout.0, total, end: Instant::now() + total }
     }
 
-    /// Waits for one read, within both limits.
+    /// Waits for one read, within both limits. A child that gets no processor time has not stalled.
     pub(crate) async fn read<T>(
         &self,
         reading: impl Future<Output = std::io::Result<T>>,
     ) -> Result<T, ChildReadError> {
-        let stall = tokio::time::Instant::now() + self.stall;
-        match tokio::time::timeout_at(stall.min(self.end), reading).await {
-            Ok(Ok(read)) => Ok(read),
-            Ok(Err(error)) => Err(ChildReadError::Pipe(error.to_string())),
-            Err(_) if stall < self.end => Err(ChildReadError::Stalled(self.stall)),
-            Err(_) => Err(ChildReadError::TooLong(self.total)),
+        let mut reading = pin!(reading);
+        // The child is watched only from the middle of the limit, so an ordinary read costs nothing.
+        let period = self.stall / 2;
+        let mut earlier = None;
+
+        loop {
+            let until = self.end.min(Instant::now() + period);
+            if let Ok(read) = timeout_at(until, &mut reading).await {
+                return read.map_err(|error| ChildReadError::Pipe(error.to_string()));
+            }
+            if until == self.end {
+                return Err(ChildReadError::TooLong(self.total));
+            }
+
+            let times = SchedulerTimes::of(self.pid);
+            if earlier.is_some_and(|earlier| !times.shows_starvation(earlier, period)) {
+                return Err(ChildReadError::Stalled(self.stall));
+            }
+            earlier = Some(times);
         }
     }
 }
@@ -539,7 +555,7 @@ async fn read(
 ) -> Result<Vec<u8>, ProcessError> {
     let work =
         if program == media.ffprobe { "the probe".into() } else { program.to_string_lossy() };
-    let deadline = ReadDeadline::new(media);
+    let deadline = ReadDeadline::new(media, child);
     let mut answer = Vec::new();
     let mut buffer = vec![0; 64 << 10];
     loop {
@@ -591,7 +607,7 @@ mod tests {
         )
         .expect("started");
         let pid = child.child.id().expect("running");
-        let deadline = ReadDeadline::new(&media);
+        let deadline = ReadDeadline::new(&media, &child);
         let read = deadline.read(child.stdout.read(&mut [0; 8])).await;
         assert_eq!(read, Err(ChildReadError::Stalled(Duration::from_millis(200))));
         child.stop().await;

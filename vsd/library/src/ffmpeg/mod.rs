@@ -12,3 +12,4 @@ pub mod original_cutter;
 mod recorded;
 pub mod runner;
 mod spawner;
+mod starvation;

@@ -197,8 +197,8 @@ impl FfmpegRunner {
             .enumerate()
             .collect();
         Ok(Ffmpeg {
+            deadline: ReadDeadline::new(media, &child),
             child,
-            deadline: ReadDeadline::new(media),
             outputs,
             version,
             source: source.into(),

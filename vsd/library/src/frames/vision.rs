@@ -67,7 +67,7 @@ impl Vision {
             ChildProcess::start_with_input(limits, Path::new(PROGRAM), &[argument], priority);
         let (mut child, stdin) = started.map_err(failed)?;
 
-        match ReadDeadline::new(limits).read(read_model(&mut child)).await {
+        match ReadDeadline::new(limits, &child).read(read_model(&mut child)).await {
             Ok(model) => Ok(Self { child, stdin, limits: limits.clone(), model }),
             Err(error) => Err(explain(&mut child, &error).await),
         }
@@ -77,12 +77,13 @@ impl Vision {
     #[boxed]
     pub async fn encode(&mut self, input: &[u8]) -> Result<Vector, Failure> {
         let mut floats = vec![0; self.model.dimensions * size_of::<f32>()];
+        let deadline = ReadDeadline::new(&self.limits, &self.child);
         let exchange = async {
             self.stdin.write_all(input).await?;
             self.child.stdout.read_exact(&mut floats).await
         };
 
-        if let Err(error) = ReadDeadline::new(&self.limits).read(exchange).await {
+        if let Err(error) = deadline.read(exchange).await {
             return Err(explain(&mut self.child, &error).await);
         }
         Vector::quantize(&floats).ok_or_else(|| failed("its answer is not a vector"))
