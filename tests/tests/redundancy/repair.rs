@@ -13,19 +13,20 @@ use vs_tests::{
 const VIDEO_BYTES: u64 = 12 << 20;
 /// A repair rate so low that a repair can be interrupted.
 const SLOW: (&str, &str) = ("repair.rate", "512KiB/s");
-/// The lowest repair rate. It keeps a repair from finishing between two interruptions, even on a busy machine.
+/// The lowest repair rate, at which little is repaired between two interruptions.
 const SLOWEST: (&str, &str) = ("repair.rate", "64KiB/s");
 const FAST: (&str, &str) = ("repair.rate", "1GiB/s");
 /// Repair and garbage collection begin soon.
 const NO_DELAY: [(&str, &str); 2] = [("repair.grace", "5s"), ("drop.delay", "1s")];
 const LEADERS_KILLED: usize = 3;
+/// Even at the lowest rate, a repair of [`VIDEO_BYTES`] ends before the last kill on a busy machine.
+const LONG_REPAIR_VIDEO_BYTES: u64 = 3 * VIDEO_BYTES;
 
 /// A replicated video and a striped one.
-fn videos(cluster: &Cluster) -> [Video; 2] {
+fn videos(cluster: &Cluster, bytes: u64) -> [Video; 2] {
     let tools = cluster.any_node();
-    [(1, "replicate:3"), (2, "erasure")].map(|(number, scheme)| {
-        generate(cluster, &tools, number, VIDEO_BYTES, &["--redundancy", scheme])
-    })
+    [(1, "replicate:3"), (2, "erasure")]
+        .map(|(number, scheme)| generate(cluster, &tools, number, bytes, &["--redundancy", scheme]))
 }
 
 /// A follower that is not the node by which others join.
@@ -44,7 +45,7 @@ fn a_new_node_replaces_one_that_stays_down() {
     let mut cluster = Cluster::start(5, &[]);
     let tools = cluster.any_node();
     tools.configure(&NO_DELAY);
-    let [replicated, striped] = videos(&cluster);
+    let [replicated, striped] = videos(&cluster, VIDEO_BYTES);
     let dead = pick_follower(&cluster);
     let dead_id = cluster.id(dead, 0).expect("the node is listed");
     cluster.kill(dead);
@@ -92,7 +93,7 @@ fn five_of_six_nodes_repair_everything() {
     let mut cluster = Cluster::start(6, &[]);
     let tools = cluster.any_node();
     tools.configure(&NO_DELAY);
-    let videos = videos(&cluster);
+    let videos = videos(&cluster, VIDEO_BYTES);
     let videos: Vec<_> = videos.iter().collect();
     let dead = pick_follower(&cluster);
     let dead_id = cluster.id(dead, 0).expect("the node is listed");
@@ -121,12 +122,12 @@ fn five_of_six_nodes_repair_everything() {
 }
 
 /// Six nodes, of which one is lost and being repaired.
-fn start_repair() -> (Cluster, Tools, [Video; 2], usize) {
+fn start_repair(video_bytes: u64) -> (Cluster, Tools, [Video; 2], usize) {
     let mut cluster = Cluster::start(6, &[]);
     let tools = cluster.any_node();
     tools.configure(&NO_DELAY);
     tools.configure(&[SLOW]);
-    let videos = videos(&cluster);
+    let videos = videos(&cluster, video_bytes);
     let dead = pick_follower(&cluster);
     cluster.kill(dead);
     await_repair_running(&tools);
@@ -148,7 +149,7 @@ fn assert_repaired(cluster: &mut Cluster, videos: &[Video; 2], dead: usize) {
 
 #[test]
 fn a_repair_continues_when_its_leaders_are_killed() {
-    let (mut cluster, tools, videos, dead) = start_repair();
+    let (mut cluster, tools, videos, dead) = start_repair(LONG_REPAIR_VIDEO_BYTES);
     for _ in 0..LEADERS_KILLED {
         tools.configure(&[SLOW]);
         await_repair_running(&tools);
@@ -188,7 +189,7 @@ fn a_repair_continues_when_its_leaders_are_killed() {
 /// A frozen leader continues in the middle of a repair that another one has taken over.
 #[test]
 fn a_former_leader_that_continues_late_does_no_harm() {
-    let (mut cluster, _, videos, dead) = start_repair();
+    let (mut cluster, _, videos, dead) = start_repair(VIDEO_BYTES);
     let frozen = cluster.await_leader();
     cluster.freeze(frozen);
     let others: Vec<_> = cluster.others(frozen).into_iter().filter(|at| *at != dead).collect();
