@@ -9,7 +9,7 @@
 #   make test                   the quick tests and a story for each main subject, on the demo's build
 #   make test ALL=1             all tests, on an optimised build; CI runs `make lint` and then this
 #   make test ONLY=moves::      those of all tests that have these words in their names; also with ALL=1
-#   make check                  format, lints, and the tests that start no process of vsd
+#   make check                  before a push: the lints, the quick tests, the main stories, and the subjects that your changes touch
 #   make lint / make fix        style and lints; fix also writes generated files
 #   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab, 50 lives of a library, 200 seeds, 1,000 seeds of the real Raft
 #   make soak [MINUTES=60]      five nodes under load and kills: the share of requests that succeed, and whether anything keeps growing
@@ -152,8 +152,8 @@ test:
 	@echo "ALL must be 1 or 0. To run all tests, type: make test ALL=1" >&2; exit 2
 endif
 
-check: need lint
-	@$(TEST) quick
+check: need-tests lint
+	@$(TEST) check
 
 browsers: need-tests test-build
 	@.dev/need.sh browsers

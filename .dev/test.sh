@@ -3,7 +3,7 @@
 #
 #   test.sh demo [WORDS]    on the demo's build: the quick tests, and a story for each main subject
 #   test.sh all [WORDS]     on the optimised build: all tests
-#   test.sh quick           on the optimised build: the tests that start no process of vsd
+#   test.sh check           on the optimised build: the quick tests, those stories, and the subjects that the changes touch
 #
 # With WORDS, it runs those of all tests that the words select: see man/guide/internals/contributing.md.
 # It uses cargo-nextest, and plain `cargo test` where that is missing. Both take the same arguments.
@@ -72,7 +72,7 @@ declare -A test_programs=(
 mode=${1:-}
 case $mode in
   demo) profile=dev ;;
-  all | quick) profile="test" ;;
+  all | check) profile="test" ;;
   *) sed -n 's/^#   //p' "$0" >&2 && exit 2 ;;
 esac
 shift
@@ -171,13 +171,13 @@ crate_tests() {
 }
 
 quick_tests() {
-  local skips=() stories=()
-  [ "$mode" != demo ] || { skips=("${left_out_of_demo[@]}") && stories=("${main_stories[@]}"); }
+  local skips=()
+  [ "$mode" != demo ] || skips=("${left_out_of_demo[@]}")
 
   build_programs
   rust_tests "unit tests" "${workspace[@]}" --lib --test client --test codegen --test daemon --test playing -- "${skips[@]}"
   rust_tests "black-box tests" "${workspace[@]}" --test black-box --test drift -- \
-    "${quick_subjects[@]}" "${stories[@]}" "${skips[@]}"
+    "${quick_subjects[@]}" "${main_stories[@]}" "${skips[@]}"
 }
 
 all_tests() {
@@ -219,10 +219,23 @@ selected_tests() {
   [ ${#browser_files[@]} = 0 ] || browser_tests "${browser_files[@]}"
 }
 
+touched_tests() {
+  local touched subjects
+  touched=$(.dev/touched-subjects.sh)
+  [ -n "$touched" ] || return 0
+
+  mapfile -t subjects <<<"$touched"
+  echo "the changes touch ${subjects[*]}"
+  selected_tests "${subjects[@]}"
+}
+
 if [ $# -gt 0 ]; then
   selected_tests "$@"
 elif [ "$mode" = all ]; then
   all_tests
+elif [ "$mode" = check ]; then
+  quick_tests
+  touched_tests
 else
   quick_tests
   echo "most stories, the browser tests and the simulator were left out; \`make test ALL=1\` runs them too"

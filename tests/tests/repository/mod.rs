@@ -13,3 +13,4 @@ mod rocksdb_build;
 mod scratch;
 mod test_lists;
 mod tidy;
+mod touched_subjects;
