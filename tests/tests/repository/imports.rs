@@ -76,6 +76,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "vsd/admin/src",
         &[
+            "assembly",
             "grpc",
             "operations",
             "erasure",

@@ -7,7 +7,6 @@ mod browsers;
 mod devices;
 pub(crate) mod encryption;
 mod erasure;
-mod forms;
 mod guest_copies;
 mod hiding;
 mod links;

@@ -4,6 +4,7 @@
 //! Most operations are methods of [`service::AdminService`], each in the file of its subject. The
 //! checks look at every part of a [`node::Node`], so that list of its parts is here too.
 
+pub mod assembly;
 pub mod backup;
 mod disks;
 pub mod doctor;

@@ -13,23 +13,39 @@ use vs_core::{
     id::{AssetId, Ballot, DirId},
     manifest::ORIGINAL_TRACK,
 };
-use vsd_base::{boxed, call::Call, config::Config};
-use vsd_core_engine::storage::EngineConfig;
+use vsd_base::{
+    boxed,
+    call::Call,
+    config::{Config, node_spec},
+};
+use vsd_core_engine::storage::{EngineConfig, cipher::KeyRing};
 use vsd_core_state::{
     access::caller::Caller,
     meta::{Command, UploadBegin, table::Response},
     testing::{self as fixture, ORIGINAL_BYTES},
 };
-use vsd_meta::testing::{TempMeta, propose_accepted};
-use vsd_store::storage::{
-    dir_set::Arrangement,
-    directory::{DirLimits, Directory},
-    disk::RealDisk,
-    http::{self, AssetLookup},
-    store::ChunkStore,
+use vsd_meta::{
+    Meta,
+    testing::{TempMeta, propose_accepted},
+};
+use vsd_store::{
+    maintenance::{service::MaintenanceService, worker::maintenance_config},
+    storage::{
+        dir_set::Arrangement,
+        directory::{DirLimits, Directory},
+        disk::RealDisk,
+        http::{self, AssetLookup},
+        store::ChunkStore,
+    },
 };
 
-use crate::host::{buckets::Buckets, chunks::ChunkSender, io::DaemonHost};
+use crate::{
+    disk_changes::manager::DiskParts,
+    disks::keeper::DiskKeeper,
+    host::{buckets::Buckets, chunks::ChunkSender, io::DaemonHost},
+    join::registration::NodeRegistration,
+    journal::given_up::keeper::GivenUpKeeper,
+};
 
 /// A cluster of one node: its metadata, and a chunk directory that it serves on a free port. It
 /// runs no repair and no other work in the background, so a test sees only what it does itself.
@@ -66,6 +82,33 @@ impl TempNode {
         let buckets = Arc::new(Buckets::new(meta.clone()));
         let host = Arc::new(DaemonHost::new(meta.clone(), store.clone(), buckets, chunks));
         Self { host, store, config, _server: AbortOnDropHandle::new(server), meta }
+    }
+
+    /// Returns the parts that look after the node's chunk directory. The cluster does not know
+    /// that directory, so a test cannot add or remove disks with them.
+    pub fn disk_parts(&self) -> DiskParts {
+        let meta = Meta::clone(&self.meta);
+        let store = self.store.clone();
+        let meta_dir = self.meta.data_dir().join("meta");
+        let maintenance = maintenance_config(&self.config.storage);
+        let maintenance = MaintenanceService::start(meta.node(), &store.dirs(), maintenance);
+
+        DiskParts {
+            keys: KeyRing::default(),
+            open_disk: Box::new(|path, lock| RealDisk::new(path, Some(lock))),
+            keeper: DiskKeeper::new(meta.clone(), store.clone()),
+            given_up: GivenUpKeeper::open(
+                meta.clone(),
+                store.clone(),
+                KeyRing::default(),
+                &meta_dir,
+            ),
+            maintenance: maintenance.expect("its thread starts"),
+            registration: NodeRegistration::new(meta.node(), node_spec(&self.config), &[]).into(),
+            meta,
+            meta_dir,
+            store,
+        }
     }
 
     /// Proposes what an uploader would, for an upload that [`fixture::begin`] has made of `number`.

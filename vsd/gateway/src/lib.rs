@@ -44,6 +44,8 @@ mod sharing;
 mod sidecars;
 pub mod state;
 pub mod streams;
+#[cfg(test)]
+mod tests;
 pub mod thumbnails;
 pub mod tus;
 mod upload_plan;

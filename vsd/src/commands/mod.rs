@@ -20,7 +20,6 @@ mod node_info;
 pub(crate) mod recover;
 pub(crate) mod routers;
 pub(crate) mod serve;
-mod services;
 pub(crate) mod snapshot;
 pub(crate) mod stopped_node;
 mod tasks;

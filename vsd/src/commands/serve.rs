@@ -16,7 +16,12 @@ use vs_client::{
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
 use vsd_access::{logins::Logins, switch};
-use vsd_admin::{node::Node, service::FailedChecks, upgrade::timer::UpgradeTimer};
+use vsd_admin::{
+    assembly::{Parts, start_services},
+    node::Node,
+    service::FailedChecks,
+    upgrade::timer::UpgradeTimer,
+};
 use vsd_base::{
     config::{Config, RememberedAddresses, node_spec},
     logging::init_logging,
@@ -57,6 +62,7 @@ use vsd_core_state::{
     meta::{Command, table::Role},
     timing::Timing,
 };
+use vsd_gateway::state::{chunk_cache_bytes, small_cache_bytes};
 use vsd_library::{
     encode::EncodeTasks,
     upload::sessions::{Uploader, UploaderOptions},
@@ -84,7 +90,6 @@ use super::{
     migration::{check_raft_runs, unnoticed_disk_fault, wait_until_migrated},
     node_info::{Reporters, local_node_info},
     routers::{NodeCounters, routers},
-    services::{Parts, start_services},
     tasks::spawn_background,
     timing::{heartbeat_interval, timing_from_environment},
 };
@@ -353,10 +358,8 @@ impl RunningNode {
             |chunks| DaemonHost::new(meta.clone(), store.clone(), buckets.clone(), chunks);
         let host = Arc::new(new_host(new_client()));
 
-        let key = keys.current().cloned();
         let options = uploader_options(config, data, &store, host.clone(), keys);
         let uploader = Uploader::start(options, meta.clone()).await?;
-        let disk_manager = DiskManager::new(config.clone(), disks);
 
         // Repair has a host of its own, so that the metrics count what it sends apart from uploads.
         let chunks = new_client();
@@ -370,21 +373,23 @@ impl RunningNode {
             Arc::new(GarbageCollector::start(meta.clone(), store.clone(), given_up.clone(), id));
 
         let parts = Parts {
-            meta: meta.clone(),
-            store: store.clone(),
-            maintenance: maintenance.clone(),
-            disk_manager: disk_manager.clone(),
+            disks,
+            host,
+            chunks,
+            repairer,
             uploader: uploader.clone(),
+            presence: reporters.presence,
+            failed_checks: reporters.failed_checks,
+            local_users: reporters.local_users,
+            chunk_cache_bytes: chunk_cache_bytes(config),
+            picture_cache_bytes: small_cache_bytes(config),
             shutdown: closed,
             // Only `vsd dev` starts nodes that take faults.
             is_throwaway: faults.is_some(),
-            host,
-            chunks,
-            key,
-            repairer,
-            reporters,
         };
-        let (node, encoding) = start_services(config, parts)?;
+        let (node, worker_tools) = start_services(config, parts)?;
+        reporters.usage.get_or_init(|| Arc::downgrade(&node.library.usage));
+        let encoding = EncodeTasks::start(worker_tools, node.encoder_host.clone(), config);
 
         let upgrade = UpgradeTimer::new(config, meta.clone());
         let config = Arc::new(config.clone());
@@ -398,7 +403,8 @@ impl RunningNode {
         let routers =
             routers(&config, node.clone(), gate.logins.clone(), upgrade, counters, faults)?;
 
-        let fault_reporter = FaultReporter::start(disk_manager, meta.supervisor());
+        let fault_reporter =
+            FaultReporter::start(node.admin.disk_manager.clone(), meta.supervisor());
         let running = Self {
             store,
             maintenance,

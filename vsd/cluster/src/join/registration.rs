@@ -37,7 +37,7 @@ pub struct NodeRegistration {
 
 impl NodeRegistration {
     /// The ids are placeholders until the cluster, or else this node's state, has given them.
-    pub(super) fn new(node: NodeId, spec: NodeSpec, claimed: &[ClaimedDir]) -> Self {
+    pub(crate) fn new(node: NodeId, spec: NodeSpec, claimed: &[ClaimedDir]) -> Self {
         let dirs = claimed.iter().map(|claimed| (DirId(0), dir_spec(claimed))).collect();
         Self { node, spec, dirs, unregistered_dirs: None }
     }
