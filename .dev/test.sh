@@ -222,7 +222,7 @@ selected_tests() {
 touched_tests() {
   local touched subjects
   touched=$(.dev/touched-subjects.sh)
-  [ -n "$touched" ] || return 0
+  [ -n "$touched" ] || { echo "no subject is touched; to include commits, name an earlier one with BASE=" && return; }
 
   mapfile -t subjects <<<"$touched"
   echo "the changes touch ${subjects[*]}"

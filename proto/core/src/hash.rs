@@ -178,7 +178,7 @@ impl fmt::Debug for Hasher {
 
 impl fmt::Display for Hash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&hex::encode(self.0))
+        f.write_str(&base16ct::lower::encode_string(&self.0))
     }
 }
 
@@ -197,7 +197,9 @@ impl FromStr for Hash {
     type Err = InvalidHash;
 
     fn from_str(s: &str) -> Result<Self, InvalidHash> {
-        hex::FromHex::from_hex(s).map(Self).map_err(|_| InvalidHash)
+        let mut buffer = [0; 32];
+        let bytes = base16ct::mixed::decode(s, &mut buffer).map_err(|_| InvalidHash)?;
+        bytes.try_into().map(Self).map_err(|_| InvalidHash)
     }
 }
 

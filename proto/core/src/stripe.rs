@@ -497,7 +497,7 @@ mod tests {
     #[test]
     fn parity_is_stable_across_releases() {
         let data = [b"one".as_slice(), b"second", b"3"];
-        let hex = |bytes: &Vec<u8>| ::hex::encode(bytes);
+        let hex = |bytes: &Vec<u8>| base16ct::lower::encode_string(bytes);
         assert_eq!(
             encode(&data, 2).iter().map(hex).collect::<Vec<_>>(),
             ["2f0b066f6e64", "5a4f165f5707"]

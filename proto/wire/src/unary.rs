@@ -24,12 +24,13 @@ pub(crate) struct Outgoing(Box<dyn Encode>);
 
 /// The part of [`Message`] that sending needs, in a form that allows a trait object.
 trait Encode: Send + Sync {
-    fn encode_into(&self, buffer: &mut EncodeBuf<'_>) -> Result<(), Status>;
+    fn encode_into(&self, buffer: &mut EncodeBuf<'_>);
 }
 
 impl<M: Message> Encode for M {
-    fn encode_into(&self, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
-        self.encode(buffer).map_err(|error| Status::internal(error.to_string()))
+    fn encode_into(&self, buffer: &mut EncodeBuf<'_>) {
+        buffer.reserve(self.encoded_len());
+        self.encode_raw(buffer);
     }
 }
 
@@ -67,7 +68,8 @@ impl Encoder for SharedCodec {
     type Error = Status;
 
     fn encode(&mut self, message: Outgoing, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
-        message.0.encode_into(buffer)
+        message.0.encode_into(buffer);
+        Ok(())
     }
 }
 

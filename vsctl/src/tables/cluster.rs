@@ -127,7 +127,7 @@ row! {
 }
 
 fn digest(bytes: &[u8]) -> Option<String> {
-    non_empty(&hex::encode(bytes))
+    non_empty(&base16ct::lower::encode_string(bytes))
 }
 
 pub(crate) static REPLICAS: Schema = Schema {

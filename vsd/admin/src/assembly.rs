@@ -32,7 +32,7 @@ use crate::{
     service::{AdminService, FailedChecks},
 };
 
-/// What runs below the services of a node, and is stopped after them.
+/// What the services of a node are built from. The caller stops the running parts after the services.
 pub struct Parts {
     pub disks: DiskParts,
     pub host: Arc<DaemonHost>,

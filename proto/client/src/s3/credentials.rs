@@ -73,11 +73,13 @@ impl Credentials {
         file.set_default_section(DEFAULT_PROFILE);
         // A secret may contain `#` or `;`, at which the library would end it.
         file.set_inline_comment_symbols(Some(&[]));
-        let sections = file.read(text.to_owned())?;
+        let sections = BTreeMap::from_iter(file.read(text.to_owned())?);
 
         let mut profiles: BTreeMap<&str, BTreeMap<String, &str>> = BTreeMap::new();
         for (section, lines) in &sections {
-            let profile = section.trim_start_matches("profile ");
+            // The library reads up to the last bracket, which may be in a comment.
+            let heading = section.split(']').next().unwrap_or_default();
+            let profile = heading.trim().trim_start_matches("profile ");
             for (name, value) in lines {
                 let value = value.as_deref().ok_or("it has a line without `=`")?;
                 let values = profiles.entry(profile).or_default();
@@ -112,6 +114,10 @@ fn bare_value(value: &str) -> &str {
         }
     }
 
+    if value.starts_with("# ") || value.starts_with("; ") {
+        return "";
+    }
+
     let comment = [" #", " ;", "\t#", "\t;"].iter().filter_map(|start| value.find(start)).min();
     value[..comment.unwrap_or(value.len())].trim_end()
 }
@@ -132,6 +138,9 @@ mod tests {
         let with = |line: &str| Credentials::parse(&text.replace("; old", line), None);
         assert_eq!(with("  # indented").map(|keys| keys.key_id).as_deref(), Ok("H"));
         assert!(with("stray").is_err());
+
+        let commented = text.replace("# home", "# not [work]") + "\naws_session_token = # none";
+        assert_eq!(Credentials::parse(&commented, None).map(|keys| keys.token), Ok(None));
 
         let spaced = Credentials::parse(&text.replace("hush#/", "two words"), None);
         assert_eq!(spaced.map(|keys| keys.secret).as_deref(), Ok("two words"));

@@ -47,7 +47,7 @@ mod tests {
     /// Indexes on disk contain hashes from the crate `image_hasher`, which first enlarged a picture
     /// to 16 by 16 pixels. A lookup finds every key that differs in at most seven bits.
     #[test]
-    fn stored_hashes_differ_in_at_most_two_bits() {
+    fn four_pictures_keep_their_stored_hashes_but_for_two_bits() {
         let stored: [u64; 4] = [
             0x26f4_d431_01b9_fd95,
             0x7749_f698_26e4_704d,

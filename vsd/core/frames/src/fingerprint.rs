@@ -210,7 +210,6 @@ impl Window {
     }
 }
 
-/// The hash that is known as pHash.
 fn mean(values: impl IntoIterator<Item = f32>) -> f32 {
     let (sum, count) =
         values.into_iter().fold((0.0, 0.0), |(sum, count), it| (sum + it, count + 1.0));

@@ -1,7 +1,7 @@
 //! The gateway of one real node in a temporary folder, without a port, ffmpeg or background work.
 //!
-//! The daemon's gate is not part of it. A request comes from the library's admin, or from anybody
-//! if the library has no accounts, so tests of tokens and roles need a real process.
+//! Authentication and the check of roles happen in the crate `vsd`, before the router. Here every
+//! request comes from the library's admin, so tests of tokens and roles need a real process.
 
 use std::{future::pending, sync::Arc};
 
@@ -62,7 +62,7 @@ pub(super) struct Answer {
 
 impl TempGateway {
     /// Starts the gateway of a library without accounts.
-    pub(super) async fn open() -> Self {
+    async fn open() -> Self {
         let library = TempLibrary::new().await;
         let config = &library.node.config;
         let logins = Arc::new(Logins::new(config).expect("the defaults are valid"));

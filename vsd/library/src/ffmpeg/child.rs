@@ -39,7 +39,7 @@ use vsd_core_media::{
     },
 };
 
-use super::{limits::Limits, recorded, spawner, starvation::SchedulerTimes};
+use super::{limits::Limits, recorded, spawner, starvation::Activity};
 
 /// Containers that are opened, by ffmpeg's names. Playlists and anything else that names other
 /// files are not among them, and so neither is `mlv`. `mjpeg` would take photos.
@@ -333,7 +333,7 @@ impl ReadDeadline {
         let mut reading = pin!(reading);
         // The child is watched only from the middle of the limit, so an ordinary read costs nothing.
         let period = self.stall / 2;
-        let mut earlier = None;
+        let mut first = None;
 
         loop {
             let until = self.end.min(Instant::now() + period);
@@ -344,11 +344,11 @@ impl ReadDeadline {
                 return Err(ChildReadError::TooLong(self.total));
             }
 
-            let times = SchedulerTimes::of(self.pid);
-            if earlier.is_some_and(|earlier| !times.shows_starvation(earlier, period)) {
+            let activity = Activity::of(self.pid);
+            if first.is_some_and(|first| !activity.is_starved_since(first, period / 2)) {
                 return Err(ChildReadError::Stalled(self.stall));
             }
-            earlier = Some(times);
+            first.get_or_insert(activity);
         }
     }
 }
@@ -612,6 +612,21 @@ mod tests {
         assert_eq!(read, Err(ChildReadError::Stalled(Duration::from_millis(200))));
         child.stop().await;
         assert!(!Path::new(&format!("/proc/{pid}")).exists(), "no zombie is left");
+    }
+
+    #[tokio::test]
+    async fn a_child_that_loops_without_output_has_stalled() {
+        let stall = Duration::from_millis(40);
+        let stall_timeout = vsd_base::config::HumanDuration(stall);
+        let media = MediaConfig { stall_timeout, ..MediaConfig::default() };
+        let args = ["-c", "while :; do :; done"].map(str::to_owned);
+        let started =
+            ChildProcess::start(&media, Path::new("sh"), &args, 0, Vec::new(), Priority::Low);
+        let mut child = started.expect("started");
+
+        let read = ReadDeadline::new(&media, &child).read(child.stdout.read(&mut [0; 8])).await;
+        assert_eq!(read, Err(ChildReadError::Stalled(stall)));
+        child.stop().await;
     }
 
     #[tokio::test]

@@ -5,33 +5,35 @@
 
 use std::{fs, time::Duration};
 
-/// How long the threads of a process have run, and how long they have waited for a processor.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct SchedulerTimes {
-    running: Duration,
-    waiting: Duration,
+use nix::{time::ClockId, unistd::Pid};
+
+/// What a process is doing at one moment.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Activity {
+    /// The processor time of all its threads so far.
+    cpu_time: Duration,
+    /// Whether any of its threads is running, or waiting for a processor.
+    is_runnable: bool,
 }
 
-impl SchedulerTimes {
-    /// Both times are zero if the process has ended, or if the kernel does not record them.
+impl Activity {
+    /// A process that has ended is not runnable.
     pub(super) fn of(pid: u32) -> Self {
-        let mut sum = Self::default();
-        for thread in fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten() {
-            let text = fs::read_to_string(thread.path().join("schedstat")).unwrap_or_default();
-            let mut times =
-                text.split(' ').map_while(|ns| ns.parse().ok()).map(Duration::from_nanos);
-            sum.running += times.next().unwrap_or_default();
-            sum.waiting += times.next().unwrap_or_default();
-        }
-        sum
+        let clock = ClockId::pid_cpu_clock_id(Pid::from_raw(pid.cast_signed()));
+        let cpu_time = clock.and_then(ClockId::now).map_or(Duration::ZERO, Duration::from);
+
+        let threads = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
+        let mut stats = threads.filter_map(|it| fs::read_to_string(it.path().join("stat")).ok());
+        // The state follows the name, which is in parentheses and may contain any character.
+        let is_runnable =
+            stats.any(|stat| stat.rsplit_once(") ").is_some_and(|(_, rest)| rest.starts_with('R')));
+        Self { cpu_time, is_runnable }
     }
 
-    /// Whether the process wanted to run for most of the `period` since `earlier`, and hardly could.
-    /// A process that sleeps does not wait for a processor, and one that loops runs too much.
-    pub(super) fn shows_starvation(self, earlier: Self, period: Duration) -> bool {
-        let waited = self.waiting.saturating_sub(earlier.waiting);
-        let ran = self.running.saturating_sub(earlier.running);
-        waited >= period / 2 && ran <= period / 10
+    /// Whether the process wants to run, and has got less than `allowance` since `first`. One that
+    /// is blocked does not want to run, and one that loops uses up its allowance.
+    pub(super) fn is_starved_since(self, first: Self, allowance: Duration) -> bool {
+        self.is_runnable && self.cpu_time.saturating_sub(first.cpu_time) < allowance
     }
 }
 
@@ -40,25 +42,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_process_that_waits_for_a_processor_is_starved() {
-        let is_starved = |running_s, waiting_s| {
-            let later = SchedulerTimes {
-                running: Duration::from_secs(running_s),
-                waiting: Duration::from_secs(waiting_s),
-            };
-            later.shows_starvation(SchedulerTimes::default(), Duration::from_secs(30))
-        };
+    fn only_a_runnable_process_with_little_processor_time_is_starved() {
+        let at =
+            |cpu_s, is_runnable| Activity { cpu_time: Duration::from_secs(cpu_s), is_runnable };
+        let is_starved =
+            |now: Activity| now.is_starved_since(at(100, true), Duration::from_secs(15));
 
-        assert!(is_starved(1, 29));
-        assert!(!is_starved(0, 0), "it sleeps");
-        assert!(!is_starved(30, 0), "it loops");
-        assert!(!is_starved(60, 180), "it loops in more threads than there are processors");
+        assert!(is_starved(at(101, true)));
+        assert!(!is_starved(at(101, false)), "it is blocked");
+        assert!(!is_starved(at(115, true)), "it loops");
     }
 
     #[test]
-    fn the_times_of_a_running_process_are_read() {
-        // The kernel adds up a thread's time when the thread leaves the processor.
-        std::thread::sleep(Duration::from_millis(1));
-        assert!(SchedulerTimes::of(std::process::id()).running > Duration::ZERO);
+    fn a_running_process_is_seen_to_run() {
+        let own = Activity::of(std::process::id());
+        assert!(own.is_runnable && own.cpu_time > Duration::ZERO, "{own:?}");
     }
 }

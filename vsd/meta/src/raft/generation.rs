@@ -151,7 +151,7 @@ fn extend_chain(
 /// Logs an entry for the tests that check Raft's guarantees.
 pub(super) fn trace(what: &'static str, id: LogId, chain: &[u8; 32]) {
     if tracing::enabled!(target: "vsd::raft_trace", tracing::Level::TRACE) {
-        let chain = hex::encode(chain);
+        let chain = base16ct::lower::encode_string(chain);
         let term = id.leader_id.term;
         let leader = id.leader_id.node_id;
         tracing::trace!(target: "vsd::raft_trace", term, leader, index = id.index, chain, "{what}");

@@ -85,15 +85,17 @@ enum Phase {
     Forked,
 }
 
-impl Phase {
-    fn first_of(standing: Standing) -> Self {
+impl From<Standing> for Phase {
+    fn from(standing: Standing) -> Self {
         match standing {
             Standing::Member => Self::Member,
             Standing::Restored => Self::AwaitingLeader,
             Standing::Forked => Self::Forked,
         }
     }
+}
 
+impl Phase {
     fn standing(self) -> Standing {
         match self {
             Self::Member => Standing::Member,
@@ -108,7 +110,7 @@ impl StandingGuard {
         let standing = log.standing(peers.me().incarnation)?;
         log_standing(standing);
 
-        let phase = Mutex::new(Phase::first_of(standing));
+        let phase = Mutex::new(Phase::from(standing));
         Ok(Self(Arc::new(Shared { log, state, peers, phase, confirming: Default::default() })))
     }
 
@@ -257,7 +259,7 @@ impl StandingGuard {
             return;
         }
 
-        *phase = Phase::first_of(to);
+        *phase = Phase::from(to);
         log_standing(to);
         // A log that cannot be written stops Raft.
         let _ = self.0.log.set_standing(self.0.peers.me().incarnation, to);

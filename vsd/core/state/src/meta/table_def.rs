@@ -115,7 +115,7 @@ fn value_of<F: TableDef>(key: &[u8], bytes: &[u8]) -> Result<F::Value, TableErro
 }
 
 pub(crate) fn damaged_error(key: &[u8], why: codec::DecodeError) -> TableError {
-    let key = hex::encode(key);
+    let key = base16ct::lower::encode_string(key);
     TableError::Damaged { key, why }
 }
 

@@ -19,7 +19,7 @@ use crate::raft::{
 fn recorded(name: &str) -> Vec<u8> {
     let mut lines = include_str!("messages.hex").lines().filter_map(|line| line.split_once(' '));
     let (_, bytes) = lines.find(|(found, _)| *found == name).expect("it is recorded");
-    hex::decode(bytes).expect("it is hexadecimal")
+    base16ct::mixed::decode_vec(bytes).expect("it is hexadecimal")
 }
 
 fn assert_keeps_encoding<T: Serialize + DeserializeOwned>(name: &str) {
