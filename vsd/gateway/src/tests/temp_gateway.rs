@@ -3,7 +3,7 @@
 //! Authentication and the check of roles happen in the crate `vsd`, before the router. Here every
 //! request comes from the library's admin, so tests of tokens and roles need a real process.
 
-use std::{future::pending, sync::Arc};
+use std::{fs, future::pending, sync::Arc};
 
 use axum::{
     Router,
@@ -143,18 +143,20 @@ async fn start_node(node: &TempNode, logins: &Logins) -> Node {
     let meta = disks.meta.clone();
     let chunks = ChunkClient::new(meta.connector());
 
+    let spool = config.node.data_dir.join("spool");
+    fs::create_dir(&spool).expect("the folder is created");
     let options = UploaderOptions {
         node: meta.node(),
         roles: config.node.roles.clone(),
         host: node.host.clone(),
-        spool: config.node.data_dir.join("spool"),
+        spool,
         keys: disks.keys.clone(),
         concurrency: config.upload.concurrency,
         spool_full_percent: config.upload.spool_full_percent,
         chunks_full_percent: None,
         media: config.media.clone(),
     };
-    let uploader = Uploader::start(options, meta.clone()).await.expect("the spool is created");
+    let uploader = Uploader::start(options, meta.clone()).await.expect("the spool is empty");
 
     // Repair never begins, because it would find the chunks of every video missing.
     let buckets = node.host.buckets.clone();
