@@ -1,7 +1,7 @@
 // The copies of a recording, side by side.
 import assert from 'node:assert/strict';
 import { copyVideo, DESKTOP, PHONE, press } from './household.js';
-import { clip, clock, Node, remux, until } from './nodes.js';
+import { clip, clock, Node, remux } from './nodes.js';
 import { scenario, visit } from './players.js';
 
 /**
@@ -14,11 +14,13 @@ import { scenario, visit } from './players.js';
 async function findCopies(page, node, recordings) {
   await page.goto(`${node.url}/copies`);
   await press(page, 'Find duplicates');
-  await until('the fingerprints', async () => {
-    await page.reload();
-    const isComparing = await page.getByText('Still comparing').count();
-    return !isComparing && (await page.getByText('Best copy').count()) === recordings;
-  });
+  assert.equal(await page.getByRole('button', { name: 'Find duplicates' }).count(), 0, 'the search has begun');
+
+  // Fingerprints are made at the lowest priority, so reloading the page in a loop would starve them.
+  await node.vsctl('duplicates', '--wait');
+  await page.reload();
+  assert.equal(await page.getByText('Still comparing').count(), 0);
+  assert.equal(await page.getByText('Best copy').count(), recordings);
 }
 
 scenario('a copy is found and moved to the trash on a phone', {}, () =>
