@@ -18,6 +18,12 @@ impl<T: Send + Sync + 'static> Erased<T> {
     }
 }
 
+impl<T: Send + Sync + 'static> From<Arc<T>> for Erased<T> {
+    fn from(shared: Arc<T>) -> Self {
+        Self(shared)
+    }
+}
+
 impl<T: Default + Send + Sync + 'static> Default for Erased<T> {
     fn default() -> Self {
         Self::new(T::default())

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use vsd_base::web_address::WebAddress;
+use vsd_base::{config::Config, web_address::WebAddress};
 use vsd_library::{Library, videos::reader::NodeReader};
 use vsd_meta::Meta;
 
@@ -16,4 +16,16 @@ pub struct AccessService {
     pub reader: Arc<NodeReader>,
     pub logins: Arc<Logins>,
     pub web_address: WebAddress,
+}
+
+impl AccessService {
+    pub fn new(
+        config: &Config,
+        meta: Meta,
+        library: Library,
+        reader: Arc<NodeReader>,
+        logins: Arc<Logins>,
+    ) -> Self {
+        Self { meta, library, reader, logins, web_address: WebAddress::new(config) }
+    }
 }

@@ -35,16 +35,16 @@ use crate::{
 /// What the services of a node are built from. The caller stops the running parts after the services.
 pub struct Parts {
     pub disks: DiskParts,
+    /// Writes and reads chunks for uploads, encoding and tiers.
     pub host: Arc<DaemonHost>,
     /// Reads chunks from other nodes.
     pub chunks: ChunkClient,
     pub repairer: RepairerHandle,
     pub uploader: Uploader,
+    /// The viewers of live streams. Heartbeats report this and the next two fields.
     pub presence: Arc<Presence>,
     pub failed_checks: FailedChecks,
     pub local_users: Arc<LocalUsers>,
-    pub chunk_cache_bytes: u64,
-    pub picture_cache_bytes: u64,
     /// True once the daemon stops.
     pub shutdown: watch::Receiver<bool>,
     /// Whether `vsd dev` has started the node.
@@ -55,7 +55,18 @@ vsd_base::opaque_debug!(Parts);
 
 /// Returns the services, and the tools with which the caller can start the tasks that encode.
 pub fn start_services(config: &Config, parts: Parts) -> Result<(Node, WorkerTools), Failure> {
-    let Parts { disks, host, uploader, shutdown, .. } = parts;
+    let Parts {
+        disks,
+        host,
+        chunks,
+        repairer,
+        uploader,
+        presence,
+        failed_checks,
+        local_users,
+        shutdown,
+        is_throwaway,
+    } = parts;
     let meta = disks.meta.clone();
     let store = disks.store.clone();
     let id = meta.node();
@@ -65,11 +76,11 @@ pub fn start_services(config: &Config, parts: Parts) -> Result<(Node, WorkerTool
     let library = Library::start(meta.clone(), host.clone(), &config.node);
     let tiers = TierReader::new(config, host.clone(), key.clone());
     let reader =
-        Arc::new(NodeReader::new(store.clone(), tiers, parts.chunks, parts.chunk_cache_bytes));
+        Arc::new(NodeReader::new(store.clone(), tiers, chunks, config.gateway.chunk_cache_bytes()));
 
     let ffmpeg = Arc::new(uploader.ffmpeg());
     let files = AssetFiles::open(&config.node.data_dir, "thumbnails", key.clone());
-    let pictures = Pictures::new(ffmpeg.clone(), parts.picture_cache_bytes);
+    let pictures = Pictures::new(ffmpeg.clone(), config.gateway.small_cache_bytes());
     let thumbnails =
         Thumbnails::new(meta.clone(), library.clone(), reader.clone(), pictures, files);
     let encoder_host = Arc::new(NodeEncoderHost::new(config, meta.clone(), ffmpeg.clone()));
@@ -83,7 +94,7 @@ pub fn start_services(config: &Config, parts: Parts) -> Result<(Node, WorkerTool
     let admin = AdminService {
         node: id,
         started_ms: wall_ms(),
-        is_throwaway: parts.is_throwaway,
+        is_throwaway,
         shutdown: shutdown.clone(),
         meta: meta.clone(),
         store: store.clone(),
@@ -91,8 +102,8 @@ pub fn start_services(config: &Config, parts: Parts) -> Result<(Node, WorkerTool
         disks: disks.keeper.clone(),
         given_up: disks.given_up.clone(),
         disk_manager: DiskManager::new(config.clone(), disks),
-        failed_checks: parts.failed_checks,
-        repair: RepairService { meta: meta.clone(), node: id, repairer: parts.repairer },
+        failed_checks,
+        repair: RepairService { meta: meta.clone(), node: id, repairer },
         library: library.clone(),
         unstored_chunks: UnstoredChunks::new(library.clone(), reader.clone()),
     };
@@ -107,7 +118,7 @@ pub fn start_services(config: &Config, parts: Parts) -> Result<(Node, WorkerTool
         backups: BackupScheduler::new(tiers.clone(), library.clone()),
         clipper: Clipper::new(library.clone(), reader.clone(), uploader.clone()),
         events: EventService { meta: meta.clone() },
-        live: LiveService::new(config, meta.clone(), host, parts.presence),
+        live: LiveService::new(config, meta.clone(), host, presence),
         search: Arc::new(SearchService::new(config, &meta, &library, &reader, key.as_ref())?),
         thumbnails: Arc::new(thumbnails),
         uploader,
@@ -116,7 +127,7 @@ pub fn start_services(config: &Config, parts: Parts) -> Result<(Node, WorkerTool
         tiers,
         encoder_host,
         erasure_delay: Arc::default(),
-        local_users: parts.local_users,
+        local_users,
     };
     Ok((node, worker_tools))
 }

@@ -27,8 +27,8 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_access::service::AccessService;
-use vsd_admin::{node::Node, operations::OperationsService, service::AdminService};
-use vsd_base::{boxed, call::Call, config::Config, metrics::Metrics};
+use vsd_admin::{operations::OperationsService, service::AdminService};
+use vsd_base::{boxed, call::Call, metrics::Metrics};
 use vsd_core_state::{access::caller::Caller, meta::table::VideoRecord};
 use vsd_events::service::EventService;
 use vsd_library::{
@@ -49,8 +49,6 @@ use vsd_search::service::SearchService;
 
 use crate::{failed_puts::FailedPuts, served_bytes::ServedBytes};
 
-/// `gateway.cache` is divided by this for the cache of thumbnails, and for that of indexes.
-const SMALL_CACHE_DIVISOR: u64 = 8;
 /// How long the results of this node's checks are kept. The checks of a node write to its disks, so
 /// the status page does not repeat them each second.
 const NODE_CHECKS_TTL: Duration = Duration::from_secs(300);
@@ -85,7 +83,6 @@ pub(crate) type Shared = State<Arc<Gateway>>;
 /// The services that the routes call, and the caches and limits of this gateway.
 #[derive(Debug)]
 pub struct Gateway {
-    node: Erased<Node>,
     pub access: Erased<AccessService>,
     pub(crate) operations: Erased<OperationsService>,
 
@@ -103,20 +100,10 @@ pub struct Gateway {
     pub(crate) checksum_slots: Semaphore,
 }
 
-/// The part of `gateway.cache` that holds indexes. Pictures get as much.
-pub fn small_cache_bytes(config: &Config) -> u64 {
-    config.gateway.cache.0 / SMALL_CACHE_DIVISOR
-}
-
-/// The part of `gateway.cache` that the node's reader gets for chunks.
-pub fn chunk_cache_bytes(config: &Config) -> u64 {
-    config.gateway.cache.0 - 2 * small_cache_bytes(config)
-}
-
 impl Gateway {
     pub fn new(access: AccessService, operations: OperationsService) -> Self {
         let media = Cache::builder()
-            .max_capacity(small_cache_bytes(&operations.config))
+            .max_capacity(operations.config.gateway.small_cache_bytes())
             .eviction_policy(EvictionPolicy::lru())
             .weigher(|_, media: &Arc<Media>| {
                 media.video.memory_bytes().try_into().unwrap_or(u32::MAX)
@@ -132,7 +119,6 @@ impl Gateway {
 
         Self {
             playing: Memo::new(operations.node.meta.watch_applied()),
-            node: Erased::new(operations.node.clone()),
             access: Erased::new(access),
             operations: Erased::new(operations),
             node_checks: Default::default(),
@@ -149,48 +135,48 @@ impl Gateway {
     }
 
     pub fn library(&self) -> &Library {
-        &self.node.library
+        &self.operations.node.library
     }
 
     pub fn meta(&self) -> &Meta {
-        &self.node.meta
+        &self.operations.node.meta
     }
 
     pub(crate) fn admin(&self) -> &AdminService {
-        &self.node.admin
+        &self.operations.node.admin
     }
 
     pub(crate) fn clipper(&self) -> &Arc<Clipper> {
-        &self.node.clipper
+        &self.operations.node.clipper
     }
 
     pub(crate) fn events(&self) -> &EventService {
-        &self.node.events
+        &self.operations.node.events
     }
 
     pub(crate) fn live(&self) -> &Arc<LiveService> {
-        &self.node.live
+        &self.operations.node.live
     }
 
     pub fn search(&self) -> &Arc<SearchService> {
-        &self.node.search
+        &self.operations.node.search
     }
 
     pub fn thumbnails(&self) -> &Arc<Thumbnails> {
-        &self.node.thumbnails
+        &self.operations.node.thumbnails
     }
 
     pub(crate) fn uploader(&self) -> &Uploader {
-        &self.node.uploader
+        &self.operations.node.uploader
     }
 
     pub(crate) fn node_id(&self) -> NodeId {
-        self.node.id
+        self.operations.node.id
     }
 
     /// Returns a receiver that becomes true once the daemon stops.
     pub(crate) fn shutdown(&self) -> watch::Receiver<bool> {
-        self.node.shutdown.clone()
+        self.operations.node.shutdown.clone()
     }
 
     /// The number of ways in which others can still watch the video.
@@ -234,8 +220,7 @@ impl Gateway {
         }
 
         let text = self
-            .node
-            .admin
+            .admin()
             .survey(admin)
             .await
             .map_or_else(|failure| failure.what, |survey| survey.status.banner);
@@ -303,7 +288,9 @@ impl Gateway {
             is_damaged: asset.damaged,
         };
         let load = async {
-            tokio::task::block_in_place(|| Media::open(self.library(), &self.node.reader, found))
+            tokio::task::block_in_place(|| {
+                Media::open(self.library(), &self.operations.node.reader, found)
+            })
         };
         self.media.try_get_with(key, Box::pin(load)).await.map_err(Arc::unwrap_or_clone)
     }
@@ -332,9 +319,9 @@ impl Gateway {
 
     pub fn metrics(&self, to: &mut Metrics) {
         let served = self.all_served_bytes.load(Relaxed);
-        let fetched = self.node.reader.fetched_bytes();
-        let cached = self.node.reader.cached_bytes()
-            + self.node.thumbnails.pictures.cached_bytes()
+        let fetched = self.operations.node.reader.fetched_bytes();
+        let cached = self.operations.node.reader.cached_bytes()
+            + self.operations.node.thumbnails.pictures.cached_bytes()
             + self.media.weighted_size();
 
         to.total("gateway_served_bytes_total", "Video bytes sent to players.", served);

@@ -13,7 +13,7 @@ use vsd_admin::{
     operations::OperationsService,
     upgrade::timer::UpgradeTimer,
 };
-use vsd_base::{config::Config, logging, metrics::Metrics, web_address::WebAddress};
+use vsd_base::{config::Config, logging, metrics::Metrics};
 use vsd_cluster::{
     gc::collector::GarbageCollector, host::chunks::ChunkSender, journal::keeper::journal_metrics,
 };
@@ -56,13 +56,13 @@ pub(super) fn routers(
     counters: NodeCounters,
     faults: Option<&Arc<FaultInjector>>,
 ) -> Result<Routers, Failure> {
-    let access = AccessService {
-        meta: node.meta.clone(),
-        logins: logins.clone(),
-        library: node.library.clone(),
-        reader: node.reader.clone(),
-        web_address: WebAddress::new(config),
-    };
+    let access = AccessService::new(
+        config,
+        node.meta.clone(),
+        node.library.clone(),
+        node.reader.clone(),
+        logins.clone(),
+    );
     let operations = OperationsService { config: config.clone(), node: node.clone(), upgrade };
     let faults = FaultService::new(node.id, node.store.clone(), faults.cloned());
     let grpc = grpc::router(&node, access.clone(), operations.clone(), faults)?;

@@ -62,7 +62,6 @@ use vsd_core_state::{
     meta::{Command, table::Role},
     timing::Timing,
 };
-use vsd_gateway::state::{chunk_cache_bytes, small_cache_bytes};
 use vsd_library::{
     encode::EncodeTasks,
     upload::sessions::{Uploader, UploaderOptions},
@@ -336,7 +335,7 @@ impl RunningNode {
             config,
             meta.clone(),
             store.clone(),
-            keys.clone(),
+            keys,
             journaled,
             given_up.clone(),
         );
@@ -358,7 +357,7 @@ impl RunningNode {
             |chunks| DaemonHost::new(meta.clone(), store.clone(), buckets.clone(), chunks);
         let host = Arc::new(new_host(new_client()));
 
-        let options = uploader_options(config, data, &store, host.clone(), keys);
+        let options = UploaderOptions::new(config, data.spool(), &disks, host.clone());
         let uploader = Uploader::start(options, meta.clone()).await?;
 
         // Repair has a host of its own, so that the metrics count what it sends apart from uploads.
@@ -381,8 +380,6 @@ impl RunningNode {
             presence: reporters.presence,
             failed_checks: reporters.failed_checks,
             local_users: reporters.local_users,
-            chunk_cache_bytes: chunk_cache_bytes(config),
-            picture_cache_bytes: small_cache_bytes(config),
             shutdown: closed,
             // Only `vsd dev` starts nodes that take faults.
             is_throwaway: faults.is_some(),
@@ -524,28 +521,6 @@ async fn wait_for_log(config: &Config, meta: &Meta) -> Result<(), Failure> {
                 tracing::warn!("the leader has not reached this node at {addr} yet; check the firewall")
             }
         }
-    }
-}
-
-fn uploader_options(
-    config: &Config,
-    data: &DataDir,
-    store: &ChunkStore,
-    host: Arc<DaemonHost>,
-    keys: KeyRing,
-) -> UploaderOptions {
-    UploaderOptions {
-        host,
-        keys,
-        node: data.identity.node,
-        spool: data.spool(),
-        roles: config.node.roles.clone(),
-        concurrency: config.upload.concurrency,
-        spool_full_percent: config.upload.spool_full_percent,
-        chunks_full_percent: store
-            .shares_disk(&data.spool())
-            .then_some(config.storage.full_percent),
-        media: config.media.clone(),
     }
 }
 

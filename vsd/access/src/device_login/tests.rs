@@ -9,7 +9,7 @@ use vs_core::{
     unit::millis,
 };
 use vs_wire::v1;
-use vsd_base::{call::Call, system::wall_ms, web_address::WebAddress};
+use vsd_base::{call::Call, system::wall_ms};
 use vsd_cluster::testing::call_of;
 use vsd_core_state::{
     access::caller::{Caller, TokenHolder},
@@ -55,13 +55,14 @@ impl Household {
         }
 
         let config = &library.node.config;
-        let service = AccessService {
-            meta: library.node.meta.clone(),
-            library: (*library).clone(),
-            reader: library.reader.clone(),
-            logins: Arc::new(Logins::new(config).expect("the defaults are valid")),
-            web_address: WebAddress::new(config),
-        };
+        let logins = Arc::new(Logins::new(config).expect("the defaults are valid"));
+        let service = AccessService::new(
+            config,
+            library.node.meta.clone(),
+            (*library).clone(),
+            library.reader.clone(),
+            logins,
+        );
         Self { service, _library: library }
     }
 

@@ -1,7 +1,6 @@
 use std::sync::Arc;
 
 use vs_core::{error::ErrorCode, hash::Hash, id::AccountId};
-use vsd_base::web_address::WebAddress;
 use vsd_cluster::testing::call_of;
 use vsd_core_state::{
     access::caller::{Caller, TokenHolder},
@@ -50,13 +49,9 @@ impl Household {
         }
 
         let config = &library.node.config;
-        let service = AccessService {
-            meta,
-            library: (*library).clone(),
-            reader: library.reader.clone(),
-            logins: Arc::new(Logins::new(config).expect("the defaults are valid")),
-            web_address: WebAddress::new(config),
-        };
+        let logins = Arc::new(Logins::new(config).expect("the defaults are valid"));
+        let service =
+            AccessService::new(config, meta, (*library).clone(), library.reader.clone(), logins);
         let call = call_of(Caller::AuthDisabled);
         service
             .store_viewers(&call, party, chosen(&["ana", "ben"]), false)

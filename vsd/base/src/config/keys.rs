@@ -387,6 +387,18 @@ pub fn parse_network(text: &str) -> Option<IpNet> {
     text.parse().or_else(|_| text.parse::<IpAddr>().map(IpNet::from)).ok()
 }
 
+impl GatewayConfig {
+    /// The part of `cache` that holds indexes. Thumbnails get as much.
+    pub fn small_cache_bytes(&self) -> u64 {
+        self.cache.0 / 8
+    }
+
+    /// The rest of `cache`, which holds chunks.
+    pub fn chunk_cache_bytes(&self) -> u64 {
+        self.cache.0 - 2 * self.small_cache_bytes()
+    }
+}
+
 impl Default for GatewayConfig {
     fn default() -> Self {
         Self {

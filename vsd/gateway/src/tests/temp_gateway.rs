@@ -26,7 +26,6 @@ use vsd_admin::{
     operations::OperationsService,
     upgrade::timer::UpgradeTimer,
 };
-use vsd_base::web_address::WebAddress;
 use vsd_cluster::{
     DaemonHost,
     repair::executor::spawn_repairer,
@@ -42,10 +41,7 @@ use vsd_library::{
 };
 use vsd_meta::testing::propose_accepted;
 
-use crate::{
-    routes::router,
-    state::{Gateway, chunk_cache_bytes, small_cache_bytes},
-};
+use crate::{routes::router, state::Gateway};
 
 pub(super) type Headers<'a> = &'a [(&'a str, &'a str)];
 
@@ -61,31 +57,25 @@ pub(super) struct Answer {
 }
 
 impl TempGateway {
-    /// Starts the gateway of a library without accounts.
-    async fn open() -> Self {
+    /// Starts the gateway of a library whose only account is `admin`.
+    pub(super) async fn with_accounts() -> Self {
         let library = TempLibrary::new().await;
         let config = &library.node.config;
         let logins = Arc::new(Logins::new(config).expect("the defaults are valid"));
         let node = start_node(&library.node, &logins).await;
 
-        let access = AccessService {
-            meta: node.meta.clone(),
-            library: node.library.clone(),
-            reader: node.reader.clone(),
-            web_address: WebAddress::new(config),
+        let access = AccessService::new(
+            config,
+            node.meta.clone(),
+            node.library.clone(),
+            node.reader.clone(),
             logins,
-        };
+        );
         let upgrade = UpgradeTimer::new(config, node.meta.clone());
         let operations = OperationsService { config: Arc::new(config.clone()), node, upgrade };
         let router = router(Arc::new(Gateway::new(access, operations)));
-        Self { router, caller: Caller::AuthDisabled, library }
-    }
 
-    /// Starts the gateway of a library whose only account is `admin`.
-    pub(super) async fn with_accounts() -> Self {
-        let gateway = Self::open().await;
-        let meta = &gateway.library.node.meta;
-
+        let meta = &library.node.meta;
         let hash = Hash([1; 32]);
         let account = AccountId::from_random([1; 16]);
         let authority = Hash([2; 32]);
@@ -97,7 +87,7 @@ impl TempGateway {
         }
 
         let caller = Credential::Bearer(hash).caller_in(&meta.local().view());
-        Self { caller: caller.expect("the token is valid"), ..gateway }
+        Self { router, caller: caller.expect("the token is valid"), library }
     }
 
     /// Lists a video in a folder. It has metadata, but no chunks.
@@ -145,17 +135,7 @@ async fn start_node(node: &TempNode, logins: &Logins) -> Node {
 
     let spool = config.node.data_dir.join("spool");
     fs::create_dir(&spool).expect("the folder is created");
-    let options = UploaderOptions {
-        node: meta.node(),
-        roles: config.node.roles.clone(),
-        host: node.host.clone(),
-        spool,
-        keys: disks.keys.clone(),
-        concurrency: config.upload.concurrency,
-        spool_full_percent: config.upload.spool_full_percent,
-        chunks_full_percent: None,
-        media: config.media.clone(),
-    };
+    let options = UploaderOptions::new(config, spool, &disks, node.host.clone());
     let uploader = Uploader::start(options, meta.clone()).await.expect("the spool is empty");
 
     // Repair never begins, because it would find the chunks of every video missing.
@@ -172,8 +152,6 @@ async fn start_node(node: &TempNode, logins: &Logins) -> Node {
         presence: Arc::default(),
         failed_checks: Default::default(),
         local_users: logins.local_users.clone(),
-        chunk_cache_bytes: chunk_cache_bytes(config),
-        picture_cache_bytes: small_cache_bytes(config),
         shutdown: watch::channel(false).1,
         is_throwaway: false,
     };

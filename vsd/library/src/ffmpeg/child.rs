@@ -9,7 +9,6 @@ use std::{
     io::ErrorKind,
     os::{fd::OwnedFd, unix::process::ExitStatusExt},
     path::{Path, PathBuf},
-    pin::pin,
     process::{ExitStatus, Stdio},
     time::Duration,
 };
@@ -25,7 +24,7 @@ use tokio::{
     net::unix::pipe,
     process::{Child, ChildStderr, ChildStdin, ChildStdout, Command},
     task::JoinHandle,
-    time::{Instant, timeout, timeout_at},
+    time::timeout,
 };
 use vs_core::error::{ErrorCode, Failure};
 use vsd_base::{boxed, config::MediaConfig};
@@ -39,7 +38,7 @@ use vsd_core_media::{
     },
 };
 
-use super::{limits::Limits, recorded, spawner, starvation::Activity};
+use super::{deadline::ReadDeadline, limits::Limits, recorded, spawner};
 
 /// Containers that are opened, by ffmpeg's names. Playlists and anything else that names other
 /// files are not among them, and so neither is `mlv`. `mjpeg` would take photos.
@@ -94,6 +93,11 @@ pub(crate) struct ChildProcess {
 }
 
 impl ChildProcess {
+    /// Returns `None` once the child has been reaped.
+    pub(crate) fn pid(&self) -> Option<u32> {
+        self.child.id()
+    }
+
     /// Starts `program` with `args`, and with this many pipes beside its standard output. It can read `inputs` as the
     /// descriptors after those.
     pub(crate) fn start(
@@ -285,72 +289,6 @@ pub(crate) fn program_missing(program: &Path, error: &std::io::Error) -> Failure
     Failure::new(ErrorCode::Internal, format!("cannot run {} on the server", program.display()))
         .because(error)
         .hint("install it on the server: apt-get install ffmpeg")
-}
-
-/// Why reading from a child failed.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum ChildReadError {
-    #[error("no output for {} s", .0.as_secs())]
-    Stalled(Duration),
-    #[error("it took longer than {} s", .0.as_secs())]
-    TooLong(Duration),
-    #[error("cannot read from the pipe: {0}")]
-    Pipe(String),
-}
-
-impl ChildReadError {
-    /// Converts the error. `work` names what was stopped in its message.
-    pub(crate) fn to_process_error(&self, work: &str) -> ProcessError {
-        let why = format!("{work} was stopped: {self}");
-        match self {
-            Self::Stalled(_) | Self::Pipe(_) => ProcessError::Crashed(why),
-            Self::TooLong(_) => ProcessError::TimedOut(why),
-        }
-    }
-}
-
-/// Limits the time that a child gives no output, and its whole time.
-#[derive(Debug)]
-pub(crate) struct ReadDeadline {
-    pid: u32,
-    stall: Duration,
-    total: Duration,
-    end: Instant,
-}
-
-impl ReadDeadline {
-    pub(crate) fn new(media: &MediaConfig, child: &ChildProcess) -> Self {
-        let pid = child.child.id().unwrap_or_default();
-        let total = media.timeout.0;
-        Self { pid, stall: media.stall_timeout.0, total, end: Instant::now() + total }
-    }
-
-    /// Waits for one read, within both limits. A child that gets no processor time has not stalled.
-    pub(crate) async fn read<T>(
-        &self,
-        reading: impl Future<Output = std::io::Result<T>>,
-    ) -> Result<T, ChildReadError> {
-        let mut reading = pin!(reading);
-        // The child is watched only from the middle of the limit, so an ordinary read costs nothing.
-        let period = self.stall / 2;
-        let mut first = None;
-
-        loop {
-            let until = self.end.min(Instant::now() + period);
-            if let Ok(read) = timeout_at(until, &mut reading).await {
-                return read.map_err(|error| ChildReadError::Pipe(error.to_string()));
-            }
-            if until == self.end {
-                return Err(ChildReadError::TooLong(self.total));
-            }
-
-            let activity = Activity::of(self.pid);
-            if first.is_some_and(|first| !activity.is_starved_since(first, period / 2)) {
-                return Err(ChildReadError::Stalled(self.stall));
-            }
-            first.get_or_insert(activity);
-        }
-    }
 }
 
 /// The lines that have a level, without it.
@@ -555,7 +493,7 @@ async fn read(
 ) -> Result<Vec<u8>, ProcessError> {
     let work =
         if program == media.ffprobe { "the probe".into() } else { program.to_string_lossy() };
-    let deadline = ReadDeadline::new(media, child);
+    let deadline = ReadDeadline::new(media, child.pid());
     let mut answer = Vec::new();
     let mut buffer = vec![0; 64 << 10];
     loop {
@@ -589,44 +527,6 @@ mod tests {
             summarize_stderr(messages, "file:/s/x"),
             "mov,mp4: moov atom not found; the file: Invalid data"
         );
-    }
-
-    #[tokio::test]
-    async fn a_child_that_hangs_is_stopped_and_reaped() {
-        let media = MediaConfig {
-            stall_timeout: vsd_base::config::HumanDuration(Duration::from_millis(200)),
-            ..MediaConfig::default()
-        };
-        let mut child = ChildProcess::start(
-            &media,
-            Path::new("sleep"),
-            &["60".to_owned()],
-            0,
-            Vec::new(),
-            Priority::Low,
-        )
-        .expect("started");
-        let pid = child.child.id().expect("running");
-        let deadline = ReadDeadline::new(&media, &child);
-        let read = deadline.read(child.stdout.read(&mut [0; 8])).await;
-        assert_eq!(read, Err(ChildReadError::Stalled(Duration::from_millis(200))));
-        child.stop().await;
-        assert!(!Path::new(&format!("/proc/{pid}")).exists(), "no zombie is left");
-    }
-
-    #[tokio::test]
-    async fn a_child_that_loops_without_output_has_stalled() {
-        let stall = Duration::from_millis(40);
-        let stall_timeout = vsd_base::config::HumanDuration(stall);
-        let media = MediaConfig { stall_timeout, ..MediaConfig::default() };
-        let args = ["-c", "while :; do :; done"].map(str::to_owned);
-        let started =
-            ChildProcess::start(&media, Path::new("sh"), &args, 0, Vec::new(), Priority::Low);
-        let mut child = started.expect("started");
-
-        let read = ReadDeadline::new(&media, &child).read(child.stdout.read(&mut [0; 8])).await;
-        assert_eq!(read, Err(ChildReadError::Stalled(stall)));
-        child.stop().await;
     }
 
     #[tokio::test]

@@ -5,6 +5,7 @@
 //! ffprobe and its ffmpeg, and the second plans a clip.
 
 pub mod child;
+pub(crate) mod deadline;
 pub mod index_reader;
 mod limits;
 pub(crate) mod loopback;
@@ -12,4 +13,3 @@ pub mod original_cutter;
 mod recorded;
 pub mod runner;
 mod spawner;
-mod starvation;

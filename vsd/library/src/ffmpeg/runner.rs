@@ -30,9 +30,10 @@ use vsd_core_media::{
 
 use super::{
     child::{
-        ChildProcess, ChildReadError, ReadDeadline, common_args, ffmpeg_version, plan_by_report,
-        probe, program_missing, report_of,
+        ChildProcess, common_args, ffmpeg_version, plan_by_report, probe, program_missing,
+        report_of,
     },
+    deadline::{ChildReadError, ReadDeadline},
     index_reader::read_in_child,
     original_cutter::{CutAnswer, cut_in_child},
 };
@@ -197,7 +198,7 @@ impl FfmpegRunner {
             .enumerate()
             .collect();
         Ok(Ffmpeg {
-            deadline: ReadDeadline::new(media, &child),
+            deadline: ReadDeadline::new(media, child.pid()),
             child,
             outputs,
             version,

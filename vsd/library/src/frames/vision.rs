@@ -13,7 +13,10 @@ use vsd_base::{boxed, config::MediaConfig};
 use vsd_core_frames::vectors::Vector;
 use vsd_core_media::encode::encoder::Priority;
 
-use crate::ffmpeg::child::{ChildProcess, ChildReadError, ReadDeadline, program_exists};
+use crate::ffmpeg::{
+    child::{ChildProcess, program_exists},
+    deadline::{ChildReadError, ReadDeadline},
+};
 
 const PROGRAM: &str = "vsd-vision";
 const DESCRIPTION_BYTES_MAX: usize = 1_024;
@@ -67,7 +70,7 @@ impl Vision {
             ChildProcess::start_with_input(limits, Path::new(PROGRAM), &[argument], priority);
         let (mut child, stdin) = started.map_err(failed)?;
 
-        match ReadDeadline::new(limits, &child).read(read_model(&mut child)).await {
+        match ReadDeadline::new(limits, child.pid()).read(read_model(&mut child)).await {
             Ok(model) => Ok(Self { child, stdin, limits: limits.clone(), model }),
             Err(error) => Err(explain(&mut child, &error).await),
         }
@@ -77,7 +80,7 @@ impl Vision {
     #[boxed]
     pub async fn encode(&mut self, input: &[u8]) -> Result<Vector, Failure> {
         let mut floats = vec![0; self.model.dimensions * size_of::<f32>()];
-        let deadline = ReadDeadline::new(&self.limits, &self.child);
+        let deadline = ReadDeadline::new(&self.limits, self.child.pid());
         let exchange = async {
             self.stdin.write_all(input).await?;
             self.child.stdout.read_exact(&mut floats).await

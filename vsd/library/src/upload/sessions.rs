@@ -25,12 +25,12 @@ use vs_library::{dates::date::RecordedDate, naming::VideoKind};
 use vs_wire::v1::{self, SessionState};
 use vsd_base::{
     boxed,
-    config::MediaConfig,
+    config::{Config, MediaConfig},
     files::{NO_INODES, NO_INODES_HINT},
     metrics::{Histogram, Metrics, Value},
     rpc::to_wall_ms,
 };
-use vsd_cluster::DaemonHost;
+use vsd_cluster::{DaemonHost, disk_changes::manager::DiskParts};
 use vsd_core_cluster::derive::received::ReceivedFile;
 use vsd_core_engine::storage::cipher::KeyRing;
 use vsd_core_media::{
@@ -87,6 +87,23 @@ pub struct UploaderOptions {
     /// How full chunks may make the spool's disk, if they are on it too, in percent.
     pub chunks_full_percent: Option<u8>,
     pub media: MediaConfig,
+}
+
+impl UploaderOptions {
+    pub fn new(config: &Config, spool: PathBuf, disks: &DiskParts, host: Arc<DaemonHost>) -> Self {
+        let shares_disk = disks.store.shares_disk(&spool);
+        Self {
+            node: disks.meta.node(),
+            roles: config.node.roles.clone(),
+            host,
+            spool,
+            keys: disks.keys.clone(),
+            concurrency: config.upload.concurrency,
+            spool_full_percent: config.upload.spool_full_percent,
+            chunks_full_percent: shares_disk.then_some(config.storage.full_percent),
+            media: config.media.clone(),
+        }
+    }
 }
 
 /// The progress of an upload's current step.

@@ -30,7 +30,7 @@ use super::{
 pub struct Library {
     pub(crate) meta: Meta,
     /// Writes the chunks of subtitles and posters that are added later.
-    pub(super) host: Erased<Arc<DaemonHost>>,
+    pub(super) host: Erased<DaemonHost>,
     views: ViewCounter,
     pub zone: LibraryZone,
     pub positions: Arc<Positions>,
@@ -52,7 +52,7 @@ impl Library {
             views: ViewCounter::start(meta.clone()),
             zone: LibraryZone(config.time_zone().unwrap_or(TimeZone::UTC)),
             meta,
-            host: Erased::new(host),
+            host: Erased::from(host),
         }
     }
 

@@ -166,7 +166,7 @@ impl Library {
         check_no_worker_writes(asset)?;
         if !dry_run {
             call.audit(format!("{} {name}", asset.id));
-            Box::pin(add_sidecar(&**self.host, asset.id, Some(target.video), sidecar)).await?;
+            Box::pin(add_sidecar(&*self.host, asset.id, Some(target.video), sidecar)).await?;
         }
         Ok(vec![name])
     }
@@ -235,7 +235,7 @@ impl Library {
             details: TrackDetails::default(),
             artwork: None,
         };
-        Box::pin(add_sidecar(&**self.host, asset.id, Some(owner), poster)).await
+        Box::pin(add_sidecar(&*self.host, asset.id, Some(owner), poster)).await
     }
 
     /// Opens a job that makes the tracks of a video anew from its original.

@@ -77,7 +77,7 @@ impl Library {
         let state = self.meta.local();
         let view = state.view();
         let asset = require_asset(&view, media.manifest().asset)?;
-        let workers = if is_short_of_space(&**self.host)? { Vec::new() } else { self.workers() };
+        let workers = if is_short_of_space(&*self.host)? { Vec::new() } else { self.workers() };
         Ok(present(Offer { view, asset: &asset, stored: media.playable()? }, &workers)?)
     }
 
@@ -176,7 +176,7 @@ impl UnfinishedRendition<'_> {
         let draft = {
             let state = self.library.meta.local();
             DraftReader::open(
-                &**self.library.host,
+                &*self.library.host,
                 &state.view(),
                 &self.asset_in(&state.view())?,
                 &self.plan,
@@ -231,7 +231,7 @@ impl UnfinishedRendition<'_> {
         if self.library.workers().is_empty() {
             return Err(not_made("no node with the role `worker` is up"));
         }
-        if is_short_of_space(&**self.library.host)? {
+        if is_short_of_space(&*self.library.host)? {
             return Err(not_made(&format!("a node is at least {DISK_PERCENT_MAX} % full")));
         }
         Ok(())

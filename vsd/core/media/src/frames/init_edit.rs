@@ -16,7 +16,7 @@ pub(crate) fn with_delay(init: &[u8], delay: u32) -> Option<Vec<u8>> {
 pub(crate) fn with_codec_config(init: &[u8], kind: &[u8; 4], config: &[u8]) -> Option<Vec<u8>> {
     let in_stsd = |stsd: &[u8]| {
         let (stsd_fields, entries) = stsd.split_at_checked(STSD_FIELD_BYTES)?;
-        let [(entry_kind, entry)] = Vec::from_iter(boxes(entries))[..] else { return None };
+        let [(entry_kind, entry)] = Vec::from_iter(boxes(entries).take(2))[..] else { return None };
 
         let (entry_fields, children) = entry.split_at_checked(VISUAL_ENTRY_BYTES)?;
         let children = replace(children, &[kind], &|_| Some(config.to_vec()))?;
