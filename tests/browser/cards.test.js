@@ -35,3 +35,43 @@ scenario('a dropped card comes back whole', {}, () =>
     assert.equal(await link.evaluate(async (a) => (await fetch(a.href)).text()), '<notes/>');
   }),
 );
+
+scenario('a second card gets a subfolder, and a changed file takes its path', {}, () =>
+  visit({}, async (page) => {
+    const node = await Node.withAccounts();
+    await accept(page, await node.vsctl('user', 'invite', 'admin'));
+    await press(page, 'Upload');
+
+    /**
+     * @param {string} local
+     * @param {number} kept How many other files the page has kept afterwards.
+     */
+    const upload = async (local, kept) => {
+      await drop(page, join(folder, local));
+      await page.getByLabel('Keep all other files').check();
+      await page.getByText('1 other file to keep').waitFor();
+      await page.getByRole('button', { name: 'Upload' }).click();
+      await page.getByText(new RegExp(`^${kept} other files? kept`)).waitFor();
+    };
+    for (const take of [1, 2]) {
+      copyVideo(await clock(`take${take}.mp4`, take), `take${take}/SD/DCIM/100GOPRO/GX010001.MP4`);
+      write(`take${take}/SD/notes.txt`, `Take ${take}`);
+      await upload(`take${take}/SD`, take);
+    }
+    await page.getByText('so this one goes to SD/Card 2').waitFor();
+
+    write('take1/SD/notes.txt', 'Corrected');
+    await upload('take1/SD', 3);
+    await page.getByText('Replaced SD/notes.txt').waitFor();
+    assert.deepEqual((await node.vsctl('ls', '--files', '-q')).split('\n'), [
+      'SD/Card 2/DCIM/100GOPRO/GX010001.MP4',
+      'SD/Card 2/notes.txt',
+      'SD/DCIM/100GOPRO/GX010001.MP4',
+      'SD/notes.txt',
+    ]);
+
+    await page.goto(new URL('/browse/folders?name=SD', page.url()).href);
+    const link = page.getByRole('link', { name: 'notes.txt' });
+    assert.equal(await link.evaluate(async (a) => (await fetch(a.href)).text()), 'Corrected');
+  }),
+);

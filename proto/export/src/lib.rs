@@ -1,7 +1,9 @@
 //! An export: videos as plain files, with all that is known of them (`internals/formats.md#exports`).
 //! `vsctl export`, `vsctl backup extract` and `vsd extract` write one, and `vsctl upload` reads it.
 //!
-//! Invariants:
+//! With `--as-uploaded`, the same commands write a [tree of uploaded files](tree_folder) instead.
+//!
+//! Invariants of an export:
 //! - Only its owner can open its folder, and it holds no password, token or link.
 //! - No file of a video is replaced or deleted.
 
@@ -9,13 +11,16 @@
 
 pub mod added_tracks;
 pub mod checksum;
+pub mod extracted_tree;
 pub mod folder;
 pub mod index;
 pub mod join;
+mod local_names;
 pub mod names;
 pub mod nfo;
 pub mod node_keys;
 pub mod salvage;
 pub mod tables;
+pub mod tree_folder;
 pub mod video;
 pub mod written_files;

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 /// The names of the tables whose rows have these types.
 pub const FOLDER_RULES: &str = "folder_rule";
+pub const GAPS: &str = "gap";
 pub const PLAYLISTS: &str = "playlist";
 pub const REMOVED_SOURCES: &str = "removed_import";
 
@@ -84,5 +85,23 @@ impl RemovedSource {
     #[must_use]
     pub fn key(&self) -> String {
         format!("{}:{}", self.owner, self.source)
+    }
+}
+
+/// How many files an uploaded folder of one account has lost.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct SavedGap {
+    pub folder: String,
+    pub owner: String,
+    /// Those whose videos were in the trash.
+    pub trashed: u64,
+    pub purged: u64,
+}
+
+impl SavedGap {
+    /// Returns what tells it from the other counts of a library.
+    #[must_use]
+    pub fn key(&self) -> String {
+        format!("{}:{}", self.owner, self.folder)
     }
 }

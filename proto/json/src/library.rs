@@ -38,6 +38,8 @@ row! {
         name: String = FolderPath::of_tag(&folder.path).name().to_owned(),
         /// In it and below it.
         videos: u64 = folder.videos,
+        /// The files in it and below it that belong to no video, such as photos.
+        files: u64 = folder.files,
         /// The video whose poster stands for it.
         cover_id: Option<String> = non_empty(&folder.cover),
         /// Null unless it, or a folder around it, is limited to some accounts.

@@ -322,7 +322,7 @@ row! {
         bytes: u64 = file.extent.as_ref().map_or(0, |extent| extent.bytes),
         sha256: Option<String> = file.extent.as_ref().and_then(|extent| hash_text(&extent.sha256)),
         modified_at: Option<Timestamp> = timestamp(file.modified_at_ms),
-        /// The id of the video or the pack that has its bytes.
+        /// The id under which its bytes are stored, for `vsctl chunk ls`.
         stored_in: String = file.holder.clone(),
     }
 }

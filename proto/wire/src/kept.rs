@@ -1,11 +1,17 @@
 //! Conversions for kept files.
 
-use vs_core::{hash::Hash, id::VideoId};
+use vs_core::{hash::Hash, id::VideoId, text::counted};
 use vs_library::{
     file_names::portable_name,
     folder::{FOLDER_TAG, FolderPath},
     kept::{
-        Content, Extent, KeptFile, KeptFiles, Pack, archive::Entry, folder_around, path::KeptPath,
+        Content, Extent, KeptFile, KeptFiles, Pack,
+        archive::Entry,
+        folder_around,
+        gaps::Gaps,
+        path::KeptPath,
+        tree::TreeFile,
+        version::{UploadedAs, Version},
     },
     naming::VideoFacts,
 };
@@ -52,7 +58,11 @@ impl From<v1::KeptFile> for KeptFile {
             Some(extent) => Content::Part(extent.into()),
             None => Content::Whole,
         };
-        Self { path: KeptPath::new(&file.path), modified_ms: file.modified_at_ms, content }
+        Self {
+            packed_as: (!file.packed_as.is_empty()).then(|| KeptPath::new(&file.packed_as)),
+            version: file.version.map(Into::into),
+            ..Self::new(KeptPath::new(&file.path), file.modified_at_ms, content)
+        }
     }
 }
 
@@ -64,7 +74,80 @@ impl From<KeptFile> for v1::KeptFile {
             part: if let Content::Part(extent) = file.content { Some(extent.into()) } else { None },
             is_empty_folder: file.content == Content::EmptyFolder,
             is_container: file.content == Content::Container,
+            packed_as: file.packed_as.map(|path| path.as_str().to_owned()).unwrap_or_default(),
+            version: file.version.map(Into::into),
         }
+    }
+}
+
+impl From<v1::FileVersion> for Version {
+    fn from(version: v1::FileVersion) -> Self {
+        Self {
+            uploaded_ms: version.uploaded_at_ms,
+            uploaded_as: match version.uploaded_as() {
+                v1::UploadedAs::PartOfFolder => UploadedAs::PartOfFolder,
+                v1::UploadedAs::SingleVideo => UploadedAs::SingleVideo,
+                v1::UploadedAs::Provisional => UploadedAs::Provisional,
+            },
+            is_unowned: version.is_unowned,
+            is_replaced: version.is_replaced,
+            is_removed: version.is_removed,
+            awaits_owner: false,
+            is_gap_accepted: version.is_gap_accepted,
+        }
+    }
+}
+
+impl From<Version> for v1::FileVersion {
+    fn from(version: Version) -> Self {
+        let uploaded_as = match version.uploaded_as {
+            UploadedAs::PartOfFolder => v1::UploadedAs::PartOfFolder,
+            UploadedAs::SingleVideo => v1::UploadedAs::SingleVideo,
+            UploadedAs::Provisional => v1::UploadedAs::Provisional,
+        };
+        Self {
+            uploaded_at_ms: version.uploaded_ms,
+            uploaded_as: uploaded_as.into(),
+            is_unowned: version.is_unowned,
+            is_replaced: version.is_replaced,
+            is_removed: version.is_removed,
+            is_gap_accepted: version.is_gap_accepted,
+        }
+    }
+}
+
+impl v1::StoredFile {
+    /// Describes the newest version of a file, with its path below `folder`.
+    #[must_use]
+    pub fn newest(file: &TreeFile, folder: &FolderPath) -> Self {
+        Self {
+            path: file.path.below(folder).map(|path| path.as_str().to_owned()).unwrap_or_default(),
+            modified_at_ms: file.modified_ms,
+            holder: file.holder.to_string(),
+            is_in_pack: file.is_in_pack,
+            extent: file.extent.map(Into::into),
+            uploaded_at_ms: file.uploaded_ms,
+            is_earlier: false,
+            is_trashed: file.is_trashed(),
+        }
+    }
+
+    /// Describes an earlier version of a file, with its path below `folder`.
+    #[must_use]
+    pub fn earlier(file: &TreeFile, folder: &FolderPath) -> Self {
+        Self { is_earlier: true, ..Self::newest(file, folder) }
+    }
+}
+
+impl From<v1::Gaps> for Gaps {
+    fn from(v1::Gaps { trashed, purged }: v1::Gaps) -> Self {
+        Self { trashed, purged }
+    }
+}
+
+impl From<Gaps> for v1::Gaps {
+    fn from(Gaps { trashed, purged }: Gaps) -> Self {
+        Self { trashed, purged }
     }
 }
 
@@ -109,7 +192,36 @@ fn title_of_pack(pack: &Pack, subject: &str) -> String {
     if subject.is_empty() { format!("Library ({what})") } else { format!("{subject} ({what})") }
 }
 
+impl v1::Folder {
+    /// Returns what it has, such as `3 videos`, `12 files` or `3 videos, 12 other files`.
+    #[must_use]
+    pub fn counts(&self) -> String {
+        match (self.videos, self.files) {
+            (videos, 0) => counted(videos, "video"),
+            (0, files) => counted(files, "file"),
+            (videos, files) => {
+                format!("{}, {}", counted(videos, "video"), counted(files, "other file"))
+            }
+        }
+    }
+}
+
 impl v1::Video {
+    /// Says which other uploaded folders are incomplete without it, if this is the answer to its removal and there are any.
+    #[must_use]
+    pub fn other_folders_text(&self) -> Option<String> {
+        let reclaim = self.reclaim.as_ref().filter(|reclaim| reclaim.other_folder_count > 0)?;
+        let mut folders = reclaim.other_folders.join(", ");
+        if let more @ 1.. =
+            reclaim.other_folder_count.saturating_sub(reclaim.other_folders.len() as u64)
+        {
+            folders += &format!(" and {more} more");
+        }
+
+        let verb = if reclaim.other_folder_count == 1 { "is" } else { "are" };
+        Some(format!("it was also uploaded with {folders}, which {verb} incomplete without it"))
+    }
+
     /// Whether this describes a pack. Whoever gets that also gets its settings.
     #[must_use]
     pub fn is_pack(&self) -> bool {

@@ -467,6 +467,7 @@ macro_rules! test_pages {
 test_pages! {
     readme: "README.md",
     cards: "man/guide/use/cards.md",
+    files: "man/guide/use/files.md",
     extract: "man/guide/operate/extract.md",
     first_backup: "man/guide/start/first-backup.md",
     first_library: "man/guide/start/first-library.md",

@@ -105,7 +105,7 @@ fn other_files_are_named_and_a_skipped_video_exits_with_9() {
 }
 
 #[test]
-fn a_repeated_upload_adds_files_and_replaces_none() {
+fn a_repeated_upload_adds_files_and_keeps_earlier_versions() {
     let node = Node::start(&[]);
     let tools = node.tools();
     let notes = tools.home().join("trip/a.xml");
@@ -125,11 +125,15 @@ fn a_repeated_upload_adds_files_and_replaces_none() {
     let first = sha256(&notes);
     write_file(&notes, "second");
     vsctl(tools, "verify trip --copies 1").exits(9).says(&["different   trip/a.xml"]);
-    vsctl(tools, "upload -r trip").ok().says(&["trip/a.xml differs", "keeps both"]);
+    vsctl(tools, "upload -r trip").ok().says(&["replaced a.xml"]);
 
     must(tools, "download --as-uploaded --to out");
-    assert_eq!(sha256(&tools.home().join("out/a.xml")), first);
-    assert_eq!(sha256(&tools.home().join("out/a (2).xml")), sha256(&notes));
+    assert_same_tree(tools, "trip", "out");
+    let versions = tools.items(&["ls", "--files", "--versions", "a.xml"]);
+    assert_eq!(
+        Vec::from_iter(versions.iter().map(|file| text(&file["sha256"]))),
+        [&sha256(&notes), &first]
+    );
 
     let listed = &tools.ls(&[])[0];
     assert_eq!(listed["file_name"], "a.mp4");
@@ -147,22 +151,19 @@ fn the_tree_outlasts_renames_and_holds_equal_files_and_equal_names() {
     must(tools, "upload -r first --folder Trip");
 
     must(tools, "rename C0002 Sunset");
-    must(tools, "folder rename Trip/PRIVATE/M4ROOT Trip/Monday");
     must(tools, "mv Sunset Elsewhere");
     must(tools, "download --folder Trip --to out --as-uploaded");
     assert_same_tree(tools, "first", "out");
 
     SONY.write(tools, "second", 2);
-    must(tools, "upload -r second --folder Trip");
+    for _ in 0..2 {
+        vsctl(tools, "upload -r second --folder Trip").ok().says(&["goes into Trip/Card 2"]);
+    }
     vsctl(tools, "download --folder Trip --to out --as-uploaded")
         .ok()
         .says(&["already downloaded"]);
-    let hashes = |folders| {
-        tools
-            .shell(&format!("find {folders} -type f -exec sha256sum {{}} + | cut -c-64 | sort"))
-            .out()
-    };
-    assert_eq!(hashes("first second"), hashes("out"));
+    tools.shell("cp -a second 'first/Card 2'").ok();
+    assert_same_tree(tools, "first", "out");
 
     // Nothing is replaced, and no link leads a file elsewhere.
     tools.shell("echo mine >out/best.mp4; mkdir outside; rm -r out/AVF_INFO; ln -s ../outside out/AVF_INFO").ok();
@@ -280,9 +281,9 @@ fn a_trim_takes_the_subtitle_files_away_and_the_edit_page_removes_others() {
     assert_eq!(removed.status, 303, "{}", removed.text());
 
     assert_eq!(kept_names(tools, &id), ["Party.nfo"]);
-    must(tools, "download --folder Home --to back --as-uploaded");
+    vsctl(tools, "download --folder Home --to back --as-uploaded").exits(9);
     tools.shell("cat back/Party.nfo").ok().says(&["Party.nfo"]);
-    must(tools, &format!("restore {}", text(&tools.ls(&["--filter", "status=trashed"])[0]["id"])));
+    must(tools, "restore Home/Party.dng");
     assert_eq!(kept_names(tools, &id), ["Party.dng", "Party.nfo"]);
 }
 

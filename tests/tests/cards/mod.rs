@@ -2,6 +2,8 @@
 
 mod backups;
 mod failing;
+mod files;
+mod histories;
 mod keeping;
 mod last_copy;
 mod layouts;

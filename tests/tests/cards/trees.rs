@@ -82,6 +82,8 @@ fn a_tree_comes_back_from_the_backup_and_the_export_of_an_earlier_build() {
     tools.shell(&format!("tar -xzf {}", archive.display())).ok();
 
     must(tools, "backup verify backup");
+    must(tools, "backup extract backup --to unpacked --as-uploaded");
+    assert_same_tree(tools, "tree", "unpacked/Tree");
     assert_comes_back(tools, "backup restore backup");
     assert_comes_back(tools, "upload -r export");
 }

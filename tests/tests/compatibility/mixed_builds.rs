@@ -225,3 +225,42 @@ fn the_previous_vsctl_neither_saves_nor_restores() {
     assert_eq!(files().out(), saved);
     assert!(empty.tools().ls(&[]).is_empty());
 }
+
+#[test]
+#[ignore = "needs the previous release; run by `make mixed`"]
+fn an_uploaded_folder_keeps_its_paths_through_the_upgrade() {
+    let mut cluster = start_previous(2);
+    let tools = &cluster.tools(0).clone();
+    let upload = |tools: &Tools, draft: u64| {
+        let clip = numbered(Clip::Tiny, draft, tools.home());
+        tools
+            .shell(&format!(
+                "mkdir -p work && mv {} work/a.mp4 && echo {draft} >work/a.xml",
+                clip.display()
+            ))
+            .ok();
+        must(tools, "upload -r work --folder Work");
+        must(tools, "verify work --copies 1");
+    };
+    let download =
+        |to: &str| must(tools, &format!("download --folder Work --to {to} --as-uploaded"));
+
+    upload(tools, 1);
+    switch(&mut cluster, 0, &program::path("vsd"));
+    await_versions(tools, OLD, &[NEW, OLD]);
+    upload(tools, 2);
+    download("before");
+    assert_eq!(tools.shell("LC_ALL=C ls before").out(), "a (2).mp4\na (2).xml\na.mp4\na.xml\n");
+
+    switch(&mut cluster, 1, &program::path("vsd"));
+    await_versions(tools, NEW, &[NEW, NEW]);
+    poll_slowly("the migration", || {
+        (vsctl(tools, "rm --dry-run Work/a.xml").code == 0).then_some(())
+    });
+    download("after");
+    tools.shell("diff -r before after").ok();
+
+    upload(tools, 3);
+    download("after");
+    tools.shell("cp work/* before && diff -r before after").ok();
+}

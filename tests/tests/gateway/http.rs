@@ -164,6 +164,7 @@ fn sample_body(node: &Node, method: &str, path: &str) -> Option<Vec<u8>> {
         (_, "/videos/{id}/clips") => r#"{"from_ms":0,"to_ms":500}"#,
         (_, "/videos/{id}/marks") => r#"{"items":[{"kind":"intro","start_ms":0,"end_ms":300}]}"#,
         (_, "/upload/plan") => r#"{"files":[{"path":"a.mp4","bytes":1}]}"#,
+        (_, "/upload/cards") => r#"{"folder":"","videos":[],"others":[]}"#,
         (_, "/upload/packs") => {
             r#"{"folder":"","videos":[],"has_previews":false,"files":[{"path":"a","bytes":1,"modified_ms":0}]}"#
         }

@@ -193,8 +193,12 @@ async fn rename(from: String, to: String, app: &App) -> anyhow::Result<()> {
     })
     .await?;
 
-    let videos = counted(renamed.moved, "video");
-    let what = sanitize(&format!("{} to {}, with {videos}", request.from, request.to));
+    let content = if renamed.moved > 0 {
+        counted(renamed.moved, "video")
+    } else {
+        counted(renamed.files, "file")
+    };
+    let what = sanitize(&format!("{} to {}, with {content}", request.from, request.to));
     app.report_change(&format!("rename {what}"), &format!("renamed {what}"));
     if renamed.merges {
         app.ui.message(&sanitize(&format!(

@@ -26,7 +26,10 @@ use vsctl_terminal::{
     output::{self, style::CLEAR},
 };
 
-use super::listing::browse;
+use super::{
+    files::list::{self as file_list, FileListArgs},
+    listing::browse,
+};
 use crate::{
     completion,
     tables::{library::EPISODES, video::VIDEOS},
@@ -87,6 +90,8 @@ pub(crate) struct LsArgs {
     /// For admins: list what this account sees
     #[arg(long = "as", value_name = "NAME", conflicts_with = "list")]
     as_account: Option<String>,
+    #[command(flatten)]
+    pub(super) file_list: FileListArgs,
 }
 
 impl LsArgs {
@@ -112,6 +117,9 @@ impl LsArgs {
 
 /// Runs `vsctl ls` and `vsctl find`.
 pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
+    if args.file_list.files {
+        return file_list::run(&args.file_list, &args.folder, &args.words, args.limit, app).await;
+    }
     if let Some(list) = args.list {
         return print_list(list, &args, app).await;
     }
@@ -147,10 +155,10 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
         if let Some(account) = account {
             app.ui.message(&format!("no matching videos are visible to {}", sanitize(account)));
         } else if args.words.is_empty() && !args.folder.is_empty() {
-            app.ui.message("no videos in this folder; see `vsctl folder ls`");
+            app.ui.message("no videos in this folder; see `vsctl folder ls`, or add `--files`");
         } else if args.words.is_empty() {
             app.ui.message("no videos yet; upload one: `vsctl upload FILE`");
-        } else {
+        } else if !file_list::mention_matches(&args.folder, &args.words, app).await {
             app.ui.message(
                 "no matches; to list something other than videos, try e.g. `vsctl node ls`",
             );

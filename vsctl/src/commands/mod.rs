@@ -20,6 +20,7 @@ pub(crate) mod duplicates;
 pub(crate) mod edit;
 pub(crate) mod events;
 mod explain;
+pub(crate) mod files;
 pub(crate) mod folder;
 mod fragments;
 pub(crate) mod import;

@@ -1,5 +1,7 @@
 //! Checks what the names on a command line stand for, before anything is changed.
 
+use std::collections::HashSet;
+
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
@@ -16,6 +18,15 @@ use crate::tables::video::VIDEOS;
 
 /// How many titles a question names.
 const TITLES_MAX: usize = 5;
+
+/// What has become of the files among the names of a command.
+#[derive(Debug, Default)]
+pub(crate) struct ChangedFiles {
+    /// The names that are left to the command for videos, with the videos whose only paths were named.
+    pub(crate) videos: Vec<String>,
+    pub(crate) done: usize,
+    pub(crate) failures: Vec<Failure>,
+}
 
 /// Looks up the video that the user has named.
 pub(super) async fn find_video(typed: &str, app: &App) -> Result<v1::Video, Failure> {
@@ -48,6 +59,15 @@ pub(super) async fn match_name(word: &str, app: &App) -> Result<NameMatch, Failu
 /// Asks a person whether to go on if only some of the names are videos. That is often a title without its quotes, of
 /// which one word names another video.
 pub(super) async fn confirm_unless_all_found(typed: &[String], app: &App) -> Result<(), Failure> {
+    confirm_with_files(typed, &HashSet::new(), app).await
+}
+
+/// Like [`confirm_unless_all_found`], if some of the names are known to be uploaded `files`.
+pub(super) async fn confirm_with_files(
+    typed: &[String],
+    files: &HashSet<&String>,
+    app: &App,
+) -> Result<(), Failure> {
     if typed.len() < 2 || !app.ui.asks() {
         return Ok(());
     }
@@ -55,6 +75,10 @@ pub(super) async fn confirm_unless_all_found(typed: &[String], app: &App) -> Res
     let mut titles = Vec::new();
     let mut problems = String::new();
     for name in typed {
+        if files.contains(name) {
+            titles.push(sanitize(name));
+            continue;
+        }
         match find_video(name, app).await {
             Ok(video) => titles.push(format!("“{}”", sanitize(&video.title))),
             Err(failure) if failure.code.is_retryable() => return Err(failure),
@@ -79,10 +103,25 @@ pub(super) async fn confirm_unless_all_found(typed: &[String], app: &App) -> Res
 pub(super) async fn for_each_video(
     typed: &[String],
     app: &App,
-    mut act: impl AsyncFnMut(String) -> Result<v1::Video, Failure>,
+    act: impl AsyncFnMut(String) -> Result<v1::Video, Failure>,
 ) -> anyhow::Result<Exit> {
     VIDEOS.check(&app.style)?;
     confirm_unless_all_found(typed, app).await?;
+    for_each_remaining_video(
+        ChangedFiles { videos: typed.to_vec(), ..ChangedFiles::default() },
+        app,
+        act,
+    )
+    .await
+}
+
+/// Like [`for_each_video`], for the videos of a command that has dealt with its files.
+pub(super) async fn for_each_remaining_video(
+    files: ChangedFiles,
+    app: &App,
+    mut act: impl AsyncFnMut(String) -> Result<v1::Video, Failure>,
+) -> anyhow::Result<Exit> {
+    let typed = &files.videos;
 
     // Names are resolved before anything changes, since after a removal `@last` would be another
     // video.
@@ -92,7 +131,7 @@ pub(super) async fn for_each_video(
     }
 
     let mut done = Vec::new();
-    let mut failures = Vec::new();
+    let mut failures = files.failures;
     for name in names {
         let result = match name {
             Ok(name) => act(name).await,
@@ -107,5 +146,5 @@ pub(super) async fn for_each_video(
     if !app.style.is_plain() {
         output::list(&app.style, &VIDEOS, &done, None)?;
     }
-    exit_for_batch(failures, done.len(), app)
+    exit_for_batch(failures, files.done + done.len(), app)
 }

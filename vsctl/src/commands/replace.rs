@@ -2,7 +2,7 @@
 //!
 //! The file is uploaded as a private video of its own, whose content the library then moves over.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueHint};
 use clap_complete::ArgValueCompleter;
@@ -12,6 +12,7 @@ use vs_core::{
     text::sanitize,
 };
 use vs_json::clips::ReplacementRow;
+use vs_library::kept::{Content, KeptFile, path::KeptPath};
 use vs_wire::v1;
 use vsctl_base::{
     calls::{find_cluster, identity},
@@ -25,6 +26,7 @@ use vsctl_transfer::{
         limits::BandwidthLimit,
         one_file::upload_file,
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
+        pack::modified_ms,
         source::FileSource,
         transfer::TransferOptions,
     },
@@ -70,7 +72,7 @@ pub(super) async fn run(ReplaceArgs { id, file }: ReplaceArgs, app: &App) -> any
     let file_name = sanitize(&file.to_string_lossy());
 
     if !app.dry_run {
-        let source = Box::pin(upload_source(&video, file, app)).await?;
+        let source = Box::pin(upload_source(&video, file.clone(), app)).await?;
         let request = v1::ReplaceContentRequest {
             video: video.id.clone(),
             source: source.clone(),
@@ -83,6 +85,11 @@ pub(super) async fn run(ReplaceArgs { id, file }: ReplaceArgs, app: &App) -> any
             }
             Err(failure) => return Err(remove_source(source, failure, app).await.into()),
         };
+        let notice = match record_path(&video, &file, app).await {
+            Ok(replaced) => replaced.map(|path| format!("it is now the newest version of {path}")),
+            Err(failure) => Some(format!("the path of the new file was not recorded: {failure}")),
+        };
+        replacement.notices.extend(notice);
     }
 
     app.report_change(
@@ -138,6 +145,16 @@ async fn upload_source(video: &v1::Video, file: PathBuf, app: &App) -> Result<St
     }
 }
 
+/// Gives the new file its path in the video's folder, and returns that path if another file has had it.
+async fn record_path(video: &v1::Video, file: &Path, app: &App) -> anyhow::Result<Option<String>> {
+    let name = file.file_name().unwrap_or_default().to_string_lossy();
+    let path = KeptPath::new(&name).under(&video.folder());
+    let file = KeptFile::new(path, modified_ms(&file.metadata()?), Content::Whole);
+
+    let names = vec![v1::VideoName { video: video.id.clone(), file: Some(file.into()) }];
+    Ok(app.query(v1::NameFilesRequest { names }, rpc!(files.name_files)).await?.replaced.pop())
+}
+
 /// The new file is stored as safely as the old one, and is seen by nobody else meanwhile.
 async fn options_for(video: &v1::Video, app: &App) -> Result<VideoOptions, Failure> {
     let request =
@@ -156,6 +173,8 @@ async fn options_for(video: &v1::Video, app: &App) -> Result<VideoOptions, Failu
         on_duplicate: OnDuplicate::New,
         private: !identity(app).await?.authority.is_empty(),
         base_folder: video.folder(),
+        // The replacement may yet fail, so the file takes no path from another until it is named.
+        path_rule: v1::PathRule::NamedLater,
         ..VideoOptions::default()
     })
 }

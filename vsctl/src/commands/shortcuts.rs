@@ -162,7 +162,7 @@ async fn trash_command(
 
     let ids = rest.to_vec();
     match Verb::of(first, rest.first(), app).await? {
-        None => Ok(VideoCommand::Rm(RmArgs { ids: words, related, are_ids_piped })),
+        None => Ok(VideoCommand::Rm(RmArgs { ids: words, related, earlier: false, are_ids_piped })),
         Some(Verb::List) => Ok(VideoCommand::Ls(LsArgs::in_trash(ids))),
         Some(Verb::Remove) => {
             Err(Failure::new(ErrorCode::Invalid, format!("`trash {first}` is not supported"))
@@ -171,7 +171,9 @@ async fn trash_command(
         }
         Some(_) if ids.is_empty() => Err(Failure::new(ErrorCode::Invalid, "no video specified")
             .hint(format!("vsctl trash {first} ID…"))),
-        Some(Verb::Add) => Ok(VideoCommand::Rm(RmArgs { ids, related, are_ids_piped })),
+        Some(Verb::Add) => {
+            Ok(VideoCommand::Rm(RmArgs { ids, related, earlier: false, are_ids_piped }))
+        }
         Some(Verb::Restore) => Ok(VideoCommand::Restore(RestoreArgs { ids, related })),
     }
 }

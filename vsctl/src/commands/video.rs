@@ -5,11 +5,11 @@ use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
-    error::Exit,
+    error::{ErrorCode, Exit, Failure},
     text::{counted, sanitize},
 };
 use vs_library::kept::path::KeptPath;
-use vs_wire::v1;
+use vs_wire::v1::{self, FileChange};
 use vsctl_base::text::short_id;
 use vsctl_terminal::{app::App, output::human};
 
@@ -17,15 +17,16 @@ use super::{
     access::{owner, viewers},
     date,
     edit::{EditArgs, edit},
+    files::change::change_files,
     ls, marks,
-    names::for_each_video,
+    names::{for_each_remaining_video, for_each_video},
     open_copies,
     related::RelatedArgs,
     replace, reprocess, show,
     space::reclaim_time,
     stats,
 };
-use crate::completion;
+use crate::{completion, tables::video::VIDEOS};
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -108,11 +109,14 @@ pub(crate) struct WatchedArgs {
 #[derive(Args, Debug)]
 #[command(after_help = RM_AFTER_HELP)]
 pub(crate) struct RmArgs {
-    /// Ids, unique prefixes, exact titles or @last
+    /// Ids, unique prefixes, exact titles, @last, or paths of uploaded files
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos_and_folders))]
     pub(crate) ids: Vec<String>,
     #[command(flatten)]
     pub(super) related: RelatedArgs,
+    /// For paths: remove only their earlier versions
+    #[arg(long)]
+    pub(crate) earlier: bool,
     /// Whether the ids were read from standard input.
     #[arg(skip)]
     pub(crate) are_ids_piped: bool,
@@ -122,7 +126,7 @@ pub(crate) struct RmArgs {
 #[derive(Args, Debug)]
 #[command(after_help = RESTORE_AFTER_HELP)]
 pub(crate) struct RestoreArgs {
-    /// Ids, unique prefixes or exact titles
+    /// Ids, unique prefixes, exact titles, or paths of uploaded files
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::trash))]
     pub(crate) ids: Vec<String>,
     #[command(flatten)]
@@ -133,7 +137,7 @@ pub(crate) struct RestoreArgs {
 #[derive(Args, Debug)]
 #[command(after_help = PURGE_AFTER_HELP)]
 pub(crate) struct PurgeArgs {
-    /// Ids, unique prefixes, exact titles or @last
+    /// Ids, unique prefixes, exact titles, @last, or paths of files in the trash
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::all_videos))]
     pub(crate) ids: Vec<String>,
 }
@@ -161,8 +165,20 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
 
 /// Moves videos to the trash.
 pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
+    VIDEOS.check(&app.style)?;
+    let change = if args.earlier { FileChange::RemoveEarlier } else { FileChange::Remove };
+    let mut files = change_files(&args.ids, change, app).await?;
+    if args.earlier {
+        let no_paths = files.videos.extract_if(.., |name| args.ids.contains(name));
+        files.failures.extend(no_paths.map(|name| {
+            Failure::new(ErrorCode::NotFound, format!("file `{name}` not found"))
+                .hint("`--earlier` takes paths; write one at the top of the library as `/NAME`")
+        }));
+    }
+
     let mut trashed = Vec::new();
-    let exit = for_each_video(&args.ids, app, async |video| {
+    let exit = for_each_remaining_video(files, app, async |video| {
+        confirm_other_folders(&video, app).await?;
         let related = args
             .related
             .decide(std::slice::from_ref(&video), "move them to the trash too?", app)
@@ -185,7 +201,7 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
         let space = reclaim_line(&video, app, |size, _| {
             format!("{size} of disk space will be freed then{sooner}")
         });
-        let files = files_line(&video);
+        let files = files_line(&video) + &folders_line(&video);
         let flag = if related.are_meant { " --with-related" } else { "" };
         app.report_change(
             &format!("move {title} ({id}) to the trash{files}"),
@@ -212,56 +228,97 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
     exit
 }
 
+/// Asks a person before a video goes that other uploaded folders contain.
+async fn confirm_other_folders(video: &str, app: &App) -> Result<(), Failure> {
+    if !app.ui.asks() {
+        return Ok(());
+    }
+
+    let request = v1::VideoRef { video: video.to_owned(), dry_run: true, with_related: false };
+    let planned = app.query(request, rpc!(meta.trash_video)).await?;
+    let is_listed = planned.status() != v1::VideoStatus::Trashed;
+    match planned.other_folders_text() {
+        Some(folders) if is_listed => {
+            app.ui
+                .confirm(&sanitize(&format!("{}: {folders}; move it to the trash?", planned.title)))
+                .await
+        }
+        _ => Ok(()),
+    }
+}
+
+fn folders_line(video: &v1::Video) -> String {
+    video
+        .other_folders_text()
+        .map(|folders| format!("\n  ! {}", sanitize(&folders)))
+        .unwrap_or_default()
+}
+
 async fn restore(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {
-    for_each_video(&args.ids, app, async |video| {
-        let related =
-            args.related.decide(std::slice::from_ref(&video), "restore them too?", app).await?;
-        let request = v1::VideoRef { video, dry_run: app.dry_run, with_related: related.are_meant };
-        let video = app.mutate(request, rpc!(meta.restore_video)).await?;
-        let restored = format!("{}  {}", sanitize(&video.title), short_id(&video.id));
-        app.report_change(&format!("restore {restored}"), &format!("restored {restored}"));
-        related.report(app);
-        Ok(video)
-    })
+    VIDEOS.check(&app.style)?;
+    for_each_remaining_video(
+        change_files(&args.ids, FileChange::Restore, app).await?,
+        app,
+        async |video| {
+            let related =
+                args.related.decide(std::slice::from_ref(&video), "restore them too?", app).await?;
+            let request =
+                v1::VideoRef { video, dry_run: app.dry_run, with_related: related.are_meant };
+            let video = app.mutate(request, rpc!(meta.restore_video)).await?;
+            let restored = format!("{}  {}", sanitize(&video.title), short_id(&video.id));
+            app.report_change(&format!("restore {restored}"), &format!("restored {restored}"));
+            related.report(app);
+            Ok(video)
+        },
+    )
     .await
 }
 
 async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
-    for_each_video(&args.ids, app, async |video| {
-        let call = rpc!(meta.purge_video);
-        let planned =
-            app.query(v1::VideoRef { video, dry_run: true, with_related: false }, call).await?;
-        let size = human::bytes(&app.style, planned.logical_bytes);
-        let named = format!("{} ({}, {size})", sanitize(&planned.title), short_id(&planned.id));
-        let may_remain =
-            planned.reclaim.as_ref().is_some_and(|reclaim| reclaim.may_remain_in_backup);
-        let backups = match (planned.is_backed_up, planned.backups.is_empty()) {
-            (false, _) if may_remain => "no backup is known to have it, but a copy may remain \
+    VIDEOS.check(&app.style)?;
+    for_each_remaining_video(
+        change_files(&args.ids, FileChange::Purge, app).await?,
+        app,
+        async |video| {
+            let call = rpc!(meta.purge_video);
+            let planned =
+                app.query(v1::VideoRef { video, dry_run: true, with_related: false }, call).await?;
+            let size = human::bytes(&app.style, planned.logical_bytes);
+            let named = format!("{} ({}, {size})", sanitize(&planned.title), short_id(&planned.id));
+            let may_remain =
+                planned.reclaim.as_ref().is_some_and(|reclaim| reclaim.may_remain_in_backup);
+            let backups = match (planned.is_backed_up, planned.backups.is_empty()) {
+                (false, _) if may_remain => "no backup is known to have it, but a copy may remain \
                 in one that is missing, damaged or older"
-                .to_owned(),
-            (false, _) => "no backup is known to have it".to_owned(),
-            (true, true) => "it stays in a backup until that is pruned".to_owned(),
-            (true, false) => format!("it stays in {} until pruned", planned.backups_in_words()),
-        };
-        let files = files_line(&planned);
-        if app.dry_run {
-            app.ui.plan(&format!("plan: permanently purge {named}{files}\n  {backups}"));
-            return Ok(planned);
-        }
+                    .to_owned(),
+                (false, _) => "no backup is known to have it".to_owned(),
+                (true, true) => "it stays in a backup until that is pruned".to_owned(),
+                (true, false) => format!("it stays in {} until pruned", planned.backups_in_words()),
+            };
+            let files = files_line(&planned) + &folders_line(&planned);
+            if app.dry_run {
+                app.ui.plan(&format!("plan: permanently purge {named}{files}\n  {backups}"));
+                return Ok(planned);
+            }
 
-        let with_files =
-            files_text(&planned).map(|files| format!(" with {files}")).unwrap_or_default();
-        app.ui.confirm(&format!("{backups}; permanently purge {named}{with_files}?")).await?;
-        // The video is purged by its id, because another one may have the name by now.
-        let request = v1::VideoRef { video: planned.id, dry_run: false, with_related: false };
-        let purged = app.mutate(request, call).await?;
+            let with_files =
+                files_text(&planned).map(|files| format!(" with {files}")).unwrap_or_default();
+            let folders =
+                planned.other_folders_text().map(|text| sanitize(&text) + "; ").unwrap_or_default();
+            app.ui
+                .confirm(&format!("{folders}{backups}; permanently purge {named}{with_files}?"))
+                .await?;
+            // The video is purged by its id, because another one may have the name by now.
+            let request = v1::VideoRef { video: planned.id, dry_run: false, with_related: false };
+            let purged = app.mutate(request, call).await?;
 
-        let space = reclaim_line(&purged, app, |size, delay| {
-            format!("{size} of disk space will be freed {delay}")
-        });
-        app.ui.message(&format!("✓ purged {named}{files}{space}\n  {backups}"));
-        Ok(purged)
-    })
+            let space = reclaim_line(&purged, app, |size, delay| {
+                format!("{size} of disk space will be freed {delay}")
+            });
+            app.ui.message(&format!("✓ purged {named}{files}{space}\n  {backups}"));
+            Ok(purged)
+        },
+    )
     .await
 }
 

@@ -29,6 +29,8 @@ pub(super) struct VideoArguments<'a> {
     pub(super) effect: Effect,
     /// The statuses of the videos that may be meant. Empty means all outside the trash.
     pub(super) statuses: &'static [VideoStatus],
+    /// Whether a name may be the path of an uploaded file.
+    pub(super) takes_paths: bool,
     /// The command to use for a whole folder, if this one would do something else than expected.
     pub(super) folder_command: Option<FolderCommand>,
 }
@@ -117,19 +119,29 @@ impl Names<'_> {
 }
 
 fn reads(names: Names<'_>) -> VideoArguments<'_> {
-    VideoArguments { names, effect: Effect::Reads, statuses: &[], folder_command: None }
+    VideoArguments {
+        names,
+        effect: Effect::Reads,
+        statuses: &[],
+        takes_paths: false,
+        folder_command: None,
+    }
 }
 
 fn changes(names: Names<'_>) -> VideoArguments<'_> {
     VideoArguments { effect: Effect::Changes, ..reads(names) }
 }
 
+fn removes(names: Names<'_>) -> VideoArguments<'_> {
+    VideoArguments { takes_paths: true, ..changes(names) }
+}
+
 fn restores(names: Names<'_>) -> VideoArguments<'_> {
-    VideoArguments { statuses: &[VideoStatus::Trashed], ..changes(names) }
+    VideoArguments { statuses: &[VideoStatus::Trashed], ..removes(names) }
 }
 
 fn purges(names: Names<'_>) -> VideoArguments<'_> {
-    VideoArguments { statuses: &STATUSES, ..changes(names) }
+    VideoArguments { statuses: &STATUSES, ..removes(names) }
 }
 
 /// Returns the argument in which a command names videos. `play` leaves its words to the player.
@@ -140,8 +152,10 @@ pub(super) fn video_arguments(command: &mut Commands) -> Option<VideoArguments<'
         Commands::Show(args) => reads(Many(&mut args.ids)),
         Commands::Where(args) => reads(One(&mut args.video)),
         Commands::Open(args) => reads(One(args.id.as_mut()?)),
-        Commands::Download(args) => reads(of_download(args)),
-        Commands::Rm(args) => changes(Many(&mut args.ids)),
+        Commands::Download(args) => {
+            VideoArguments { takes_paths: true, ..reads(of_download(args)) }
+        }
+        Commands::Rm(args) => removes(Many(&mut args.ids)),
         Commands::Clip(args) => changes(One(&mut args.id)),
         Commands::Mv(args) => VideoArguments {
             folder_command: Some(FolderCommand::Rename { into: args.folder.clone() }),
@@ -195,7 +209,7 @@ fn of_video(command: &mut VideoCommand) -> Option<VideoArguments<'_>> {
         VideoCommand::Stats(args) => reads(One(&mut args.id)),
         VideoCommand::Edit(args) => changes(One(&mut args.id)),
         VideoCommand::Date(args) => changes(Many(&mut args.ids)),
-        VideoCommand::Rm(args) => changes(Many(&mut args.ids)),
+        VideoCommand::Rm(args) => removes(Many(&mut args.ids)),
         VideoCommand::Restore(args) => restores(Many(&mut args.ids)),
         VideoCommand::Purge(args) => purges(Many(&mut args.ids)),
         VideoCommand::Replace(args) => changes(One(&mut args.id)),
@@ -222,7 +236,7 @@ fn of_shortcut(shortcut: &mut Shortcut) -> Option<VideoArguments<'_>> {
         Shortcut::Trash { ids, .. } if ids.first().is_some_and(|word| is_verb(word)) => {
             return None;
         }
-        Shortcut::Trash { ids, .. } => changes(Many(ids)),
+        Shortcut::Trash { ids, .. } => removes(Many(ids)),
     })
 }
 

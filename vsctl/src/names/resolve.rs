@@ -22,6 +22,7 @@ use super::arguments::{Effect, VideoArguments, video_arguments};
 use crate::{
     cli::Commands,
     commands::{
+        files::find::get_files,
         shortcuts::Shortcut,
         video::{RmArgs, VideoCommand},
     },
@@ -84,8 +85,13 @@ async fn resolve_with_user(
     app: &App,
 ) -> Result<Vec<String>, Failure> {
     // All lookups come first, since the time limit runs on while the user reads a question.
+    let files = get_files(if arguments.takes_paths { typed } else { &[] }, app).await?;
     let mut lookups = Vec::new();
     for name in typed {
+        if files.contains_key(name) {
+            lookups.push(None);
+            continue;
+        }
         lookups.push(loose_matches(name, arguments.statuses, SCANNED_VIDEOS_MAX, app).await?);
     }
 

@@ -22,6 +22,7 @@ pub(crate) static FOLDERS: Schema = Schema {
         Column::number("videos", "VIDEOS"),
         Column::custom("viewers", "VIEWERS", show_viewers).elastic(),
         Column::text("cover_id", "COVER").wide(),
+        Column::number("files", "OTHER FILES").wide(),
     ],
 };
 pub(crate) static RENAMED_FOLDERS: Schema =

@@ -17,7 +17,7 @@ use vs_core::{
     hash::Hash,
 };
 use vs_export::checksum::{ReadFrom, length_and_hash_with_progress};
-use vs_library::kept::{FILES_MAX, path::KeptPath};
+use vs_library::kept::{Extent, FILES_MAX, path::KeptPath};
 use vs_wire::{failure_from_status, v1};
 use vsctl_base::{context::Context, ui::ProgressTask};
 
@@ -83,6 +83,43 @@ pub async fn verify(
     try_join(hash_all, check_all).await.map(drop)
 }
 
+/// A file of the library, as it has listed it.
+#[derive(Debug)]
+pub struct StoredFile {
+    /// From the top of the library.
+    pub path: PathBuf,
+    pub holder: String,
+    pub extent: Extent,
+}
+
+/// Like [`verify`], for files of the library.
+pub async fn verify_stored(
+    files: Vec<StoredFile>,
+    checked: mpsc::UnboundedSender<VerifiedFile>,
+    context: &Context,
+) -> Result<(), Failure> {
+    let total = files.iter().map(|file| file.extent.bytes).sum();
+    let reporter = context.ui.progress_reporter();
+    let checking = Progress::start(reporter.task("library"), "checking", "library", total);
+
+    let unchecked = |StoredFile { path, holder, extent }: &StoredFile| {
+        let check = Box::new(v1::FileCheck { holder: holder.clone(), ..v1::FileCheck::default() });
+        VerifiedFile {
+            path: path.clone(),
+            outcome: Outcome::Checked { bytes: extent.bytes, sha256: extent.sha256, check },
+        }
+    };
+    for page in files.chunks(FILES_MAX) {
+        let mut page = Vec::from_iter(page.iter().map(unchecked));
+        check_page(&mut page, &checking, context).await?;
+        for file in page {
+            // The receiver goes away only after a failure.
+            let _ = checked.unbounded_send(file);
+        }
+    }
+    Ok(())
+}
+
 /// Returns a file that is yet to be checked, or one that cannot be read.
 async fn hash_file(path: PathBuf, progress: &Progress) -> VerifiedFile {
     let outcome = match hash_unchanged(&path, progress.clone()).await {
@@ -121,9 +158,11 @@ async fn check_page(
     for VerifiedFile { path, outcome } in page {
         let Outcome::Checked { bytes, sha256, check } = outcome else { continue };
         let name = KeptPath::from_bytes(path.file_name().unwrap_or_default().as_encoded_bytes());
-        request
-            .files
-            .push(v1::LocalFile { path: name.as_str().to_owned(), sha256: sha256.0.to_vec() });
+        request.files.push(v1::LocalFile {
+            path: name.as_str().to_owned(),
+            sha256: sha256.0.to_vec(),
+            holder: check.holder.clone(),
+        });
         answers.push((*bytes, &mut **check));
     }
 

@@ -1,5 +1,8 @@
 //! [Kept files](vs_library::kept) over HTTP: how the upload page adds them, and how an editor gets one.
 
+use std::{collections::BTreeMap, path::Path};
+
+use crate::state::Gateway;
 use axum::{
     body::Body,
     extract::State,
@@ -14,6 +17,7 @@ use vs_core::{
     id::{UploadId, VideoId},
 };
 use vs_library::{
+    files::cards::{card_of, is_photo_on_card},
     folder::FolderPath,
     kept::{
         Content, Extent, KeptFile, Pack,
@@ -31,6 +35,7 @@ use vsd_base::{
         response::json,
     },
 };
+use vsd_core_state::meta::table::FolderRules;
 
 use crate::{original::send_kept, state::Shared, upload_plan::parse_list, uploads::url_of};
 
@@ -73,6 +78,21 @@ struct FileToKeep {
     modified_ms: u64,
 }
 
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct FilesToPlace {
+    /// The folder of the library that the paths are below.
+    folder: String,
+    videos: Vec<FileToKeep>,
+    others: Vec<FileToKeep>,
+}
+
+#[derive(Debug, Serialize, JsonSchema)]
+pub(crate) struct PlacedCards {
+    /// By the path of the top of each card, the subfolder to insert there. It is empty unless the folder has another card.
+    subfolders: BTreeMap<String, String>,
+}
+
 /// An upload that takes the first of the files. The others need another request.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct PackUpload {
@@ -84,17 +104,49 @@ pub(crate) struct PackUpload {
     end: String,
 }
 
+/// Finds the cameras' cards among some files, and says where each belongs.
+pub(crate) async fn place_cards(State(gateway): Shared, call: Call, body: Body) -> Reply {
+    let FilesToPlace { folder, videos, others } = parse_list(body).await?;
+    let folder = FolderPath::parse(&folder)?;
+
+    let photos = others.iter().filter(|file| is_photo_on_card(Path::new(&file.path)));
+    let mut cards = BTreeMap::<_, Vec<_>>::new();
+    for FileToKeep { path, bytes, modified_ms } in videos.iter().chain(photos) {
+        let Some(top) = card_of(Path::new(path)).and_then(Path::to_str) else { continue };
+        let path = path[top.len()..].to_owned();
+        cards.entry(top).or_default().push(v1::CardFile {
+            path,
+            bytes: *bytes,
+            modified_at_ms: *modified_ms,
+            sha256: Vec::new(),
+        });
+    }
+
+    let rules = folder_rules(&gateway)?;
+    let mut subfolders = BTreeMap::new();
+    for (top, files) in cards {
+        let request = v1::PlaceCardRequest {
+            folder: rules.respell(&folder.join(top)).as_str().to_owned(),
+            files,
+            taken: Vec::new(),
+        };
+        subfolders.insert(
+            top.to_owned(),
+            gateway.library().place_card(&call.caller, &request).await?.subfolder,
+        );
+    }
+    Ok(json(&PlacedCards { subfolders }))
+}
+
 /// Notes the paths under which videos were uploaded.
 pub(crate) async fn name_videos(State(gateway): Shared, call: Call, body: Body) -> Reply {
     let VideoNames { folder, names } = parse_list(body).await?;
     let folder = FolderPath::parse(&folder)?;
 
+    let rules = folder_rules(&gateway)?;
     let to_wire = |VideoName { video, path, modified_ms }| {
-        let file = KeptFile {
-            path: KeptPath::new(&path).under(&folder),
-            modified_ms,
-            content: Content::Whole,
-        };
+        let file =
+            KeptFile::new(path_in_library(&rules, &folder, &path), modified_ms, Content::Whole);
         v1::VideoName { video, file: Some(file.into()) }
     };
     gateway.library().name_files(&call, names.into_iter().map(to_wire).collect()).await?;
@@ -106,7 +158,7 @@ pub(crate) async fn name_videos(State(gateway): Shared, call: Call, body: Body) 
 pub(crate) async fn begin_pack(State(gateway): Shared, call: Call, body: Body) -> Reply {
     let wanted: FilesToKeep = parse_list(body).await?;
     let pack = wanted.pack()?;
-    let entries = wanted.entries()?;
+    let entries = wanted.entries(&folder_rules(&gateway)?)?;
 
     let packs = split_into_packs(&entries, |entry| (&entry.path, entry.content_bytes()));
     let taken = packs.first().ok_or_else(|| invalid("there are no files to keep"))?;
@@ -127,6 +179,16 @@ pub(crate) async fn begin_pack(State(gateway): Shared, call: Call, body: Body) -
     Ok(json(&PackUpload { url: url_of(&upload.session), before, end }))
 }
 
+fn folder_rules(gateway: &Gateway) -> Result<FolderRules, Failure> {
+    Ok(gateway.meta().local().view().folder_rules()?)
+}
+
+/// A restricted folder keeps its spelling in the paths of files, as it does for the videos that are uploaded into it.
+fn path_in_library(rules: &FolderRules, folder: &FolderPath, below: &str) -> KeptPath {
+    let path = KeptPath::new(below).under(folder);
+    KeptPath::new(path.name()).under(&rules.respell(&path.folder()))
+}
+
 impl FilesToKeep {
     fn pack(&self) -> Result<Pack, Failure> {
         let videos = self.videos.iter().map(|id| id.parse::<VideoId>()).collect::<Result<_, _>>();
@@ -135,10 +197,10 @@ impl FilesToKeep {
         Ok(Pack { videos, has_previews: self.has_previews && !self.videos.is_empty() })
     }
 
-    fn entries(&self) -> Result<Vec<Entry>, Failure> {
+    fn entries(&self, rules: &FolderRules) -> Result<Vec<Entry>, Failure> {
         let folder = FolderPath::parse(&self.folder)?;
         let entry = |file: &FileToKeep| Entry {
-            path: KeptPath::new(&file.path).under(&folder),
+            path: path_in_library(rules, &folder, &file.path),
             modified_ms: file.modified_ms,
             kind: EntryKind::File { bytes: file.bytes },
         };

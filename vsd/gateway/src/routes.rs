@@ -359,6 +359,10 @@ fn upload_routes() -> Routes {
             .summary("Identify the videos in a file list, with the files that belong to them")
             .takes::<upload_plan::ChosenFiles>(JSON)
             .gives_json::<upload_plan::FilePlan>(),
+        Route::new("POST /upload/cards", UPLOAD, kept_files::place_cards)
+            .summary("Find a subfolder for each camera card whose folder has another card")
+            .takes::<kept_files::FilesToPlace>(JSON)
+            .gives_json::<kept_files::PlacedCards>(),
         Route::new("POST /upload/names", UPLOAD, kept_files::name_videos)
             .summary("Note the paths under which videos were uploaded")
             .takes::<kept_files::VideoNames>(JSON)

@@ -15,6 +15,7 @@ use vs_core::{
     manifest::{Track, TrackKind},
     media::rendition::Rendition,
 };
+use vs_library::kept::{Extent, KeptFile, path::KeptPath};
 use vs_wire::v1;
 use vsd_base::system::wall_ms;
 use vsd_core_state::{
@@ -25,7 +26,11 @@ use vsd_core_state::{
     },
     recorded::AssetDates,
 };
-use vsd_library::videos::{find::asset_for, packs::files_of, related::path_of};
+use vsd_library::videos::{
+    find::asset_for,
+    packs::{files_of, is_of_folder},
+    related::path_of,
+};
 
 use crate::additions::{Addition, References, edits_of, uses_of};
 
@@ -96,8 +101,12 @@ impl<'a> Comparison<'a> {
             }
         }
         for file in files_of(view, caller, &record)? {
-            let companion = file.extent.filter(|extent| Some(extent.sha256) != asset.sha256);
-            let name = file.path.name().to_owned();
+            let companion = file
+                .extent
+                .as_ref()
+                .map(Extent::from)
+                .filter(|extent| Some(extent.sha256) != asset.sha256);
+            let name = KeptPath::new(&file.path).name().to_owned();
             extras.extend(companion.map(|extent| (Extra::Content(extent.sha256), name)));
         }
 
@@ -230,12 +239,19 @@ impl Inventory {
         let theirs = &copy.record;
 
         // Earlier releases noted no paths, so any video in a folder may have been uploaded with it.
-        let is_loose = theirs.folder().is_top() && theirs.kept_files().is_empty();
+        let mut names = theirs
+            .kept_files()
+            .iter()
+            .filter(|file| is_of_folder(file) && !file.is_removed())
+            .peekable();
+        let is_loose = theirs.folder().is_top() && names.peek().is_none();
+        let has_name = |name: &KeptFile| {
+            let is_same = |file: &KeptFile| file.path == name.path && file.content == name.content;
+            own.kept_files().iter().any(|file| is_same(file) && !file.is_removed())
+        };
         let has_place = is_loose || path_of(own) == path_of(theirs);
 
-        has_place
-            && theirs.kept_files().iter().all(|file| own.kept_files().contains(file))
-            && copy.packs.iter().all(|pack| self.packs.contains(pack))
+        has_place && names.all(has_name) && copy.packs.iter().all(|pack| self.packs.contains(pack))
     }
 }
 

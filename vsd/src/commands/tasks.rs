@@ -16,6 +16,7 @@ use vsd_events::{
     sinks::{notify::ProblemList, supervisor as sinks},
 };
 use vsd_jellyfin::discovery;
+use vsd_library::kept::upkeep;
 use vsd_store::storage::sorting;
 
 /// The tasks that are started so far, and what each start of a task gets.
@@ -111,6 +112,9 @@ fn spawn_library_tasks(tasks: &mut Tasks) {
     tasks.restarting("frame-sampling", |node, _| node.search.keep_sampling());
     tasks.restarting("frame-tidying", |node, _| node.search.keep_tidying());
     tasks.restarting("thumbnails", |node, _| node.thumbnails.run());
+    tasks.restarting("files", |node, _| async move {
+        upkeep::keep_files_in_order(node.library, &node.clipper).await
+    });
     tasks.restarting("positions", |node, _| node.library.positions.clone().run());
     tasks.restarting("usage", |node, _| node.library.usage.clone().run());
     tasks.restarting("live", |node, _| node.live.run());

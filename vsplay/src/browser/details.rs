@@ -183,7 +183,7 @@ fn moment_lines(
 }
 
 fn folder_facts(folder: &v1::Folder) -> Vec<String> {
-    let mut facts = vec![counted(folder.videos, "video")];
+    let mut facts = vec![folder.counts()];
     facts.extend(folder.viewers.as_ref().map(|viewers| audience(&viewers.names)));
     facts
 }

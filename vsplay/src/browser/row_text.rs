@@ -29,10 +29,9 @@ impl RowText {
                 shelf_title(*shelf).to_owned(),
                 total.map_or("›".to_owned(), |total| format!("{total} ›")),
             ),
-            Row::Folder(folder) => (
-                format!("{}/", FolderPath::of_tag(&folder.path).name()),
-                counted(folder.videos, "video"),
-            ),
+            Row::Folder(folder) => {
+                (format!("{}/", FolderPath::of_tag(&folder.path).name()), folder.counts())
+            }
             Row::Series(series) => (series.name.clone(), counted(series.episodes, "episode")),
             Row::Playlist(playlist) => (playlist.name.clone(), counted(playlist.videos, "video")),
             Row::Group(group) => (group.title.clone(), counted(group.videos, "clip")),

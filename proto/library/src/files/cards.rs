@@ -2,7 +2,10 @@
 
 use std::path::Path;
 
-use super::kinds::lowercase_extension;
+use super::kinds::{is_picture, lowercase_extension};
+
+/// The most clips and photos of a card that are compared with the cards in its folder.
+pub const CARD_FILES_MAX: usize = 20_000;
 
 /// Videos lie below one of these on a card or a disc.
 const VIDEO_FOLDERS: &str = "avchd bdmv bpav dcim m4root mp_root video_ts xdroot";
@@ -18,12 +21,20 @@ const DISC_EXTENSIONS: &str = "bdjo jar mpl mpls";
 const THUMBNAIL_EXTENSIONS: &str = "lrf lrv scr thm";
 
 /// Returns the top of the card or the disc that a video is on.
-pub(super) fn card_of(video: &Path) -> Option<&Path> {
+#[must_use]
+pub fn card_of(video: &Path) -> Option<&Path> {
     let mut folder = video.ancestors().find(|folder| has_name(folder, VIDEO_FOLDERS))?;
     while let Some(parent) = folder.parent().filter(|parent| has_name(parent, "avchd private")) {
         folder = parent;
     }
     folder.parent()
+}
+
+/// Whether a file is a photo that a camera has taken. Like a clip, and unlike an index file, it is written only once.
+#[must_use]
+pub fn is_photo_on_card(file: &Path) -> bool {
+    let is_in_dcim = file.ancestors().nth(2).is_some_and(|folder| has_name(folder, "dcim"));
+    is_in_dcim && is_picture(file) && !is_preview(file)
 }
 
 /// Whether a file belongs to the structure of a card. `path` is below the card's top.

@@ -154,6 +154,10 @@ pub fn is_any_subtitles(path: &Path) -> bool {
     has_extension_among(path, &[SUBTITLE_EXTENSIONS, OTHER_SUBTITLE_EXTENSIONS])
 }
 
+pub(super) fn is_picture(path: &Path) -> bool {
+    has_extension_among(path, &[PICTURE_EXTENSIONS])
+}
+
 #[must_use]
 pub fn is_picture_or_audio(path: &Path) -> bool {
     has_extension_among(path, &[PICTURE_EXTENSIONS, AUDIO_EXTENSIONS, OTHER_AUDIO_EXTENSIONS])

@@ -1,6 +1,6 @@
 //! Which files of a folder are videos, and which belong to them.
 
-mod cards;
+pub mod cards;
 pub mod companions;
 pub mod groups;
 pub mod kinds;

@@ -148,7 +148,7 @@ fn header_at(bytes: &[u8], offset: usize) -> Result<&Header, Failure> {
 
 /// The failure for an upload that is no pack.
 pub fn invalid(why: impl ToString) -> Failure {
-    Failure::new(ErrorCode::MediaRejected, "invalid pack of files").because(why.to_string())
+    Failure::new(ErrorCode::MediaRejected, "invalid archive of files").because(why.to_string())
 }
 
 #[cfg(test)]

@@ -1,21 +1,28 @@
 //! Files that come back as they were uploaded: the names of a video's own file, and the files in a pack.
 //!
 //! A pack is a tar file that is stored like a video, but is in no list. So repair, tiers, quotas and backups cover it
-//! without knowing of it. A table of files with assets of their own would have needed all of those again.
+//! without knowing of it. Both are *holders* of files.
+//!
+//! The record of a holder lists the path and the [version](version::Version) of each of its files. Backups, exports and
+//! journals have these records, so each of them can rebuild the [tree] without a library.
 
 pub mod archive;
+mod file;
+pub mod gaps;
+pub mod numbering;
 pub mod path;
 pub mod tree;
+pub mod version;
 
-use std::{collections::BTreeSet, ops::Range};
+use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
-    hash::Hash,
     id::VideoId,
 };
 
+pub use self::file::{Content, Extent, KeptFile};
 use self::path::{KeptPath, PATH_BYTES_MAX};
 use crate::folder::FolderPath;
 
@@ -34,8 +41,9 @@ const PACK_BYTES: u64 = 1 << 30;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct KeptFiles {
-    /// The folder that it was in when it got its first files. It tells how far it has moved since.
+    /// The folder that it was in when it got its first files. Only the entries of command version 26 use it.
     pub origin: FolderPath,
+    /// Empty for a video that has no uploaded path, such as a clip that the library has cut.
     pub files: Vec<KeptFile>,
     /// `None` for a video.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -55,57 +63,48 @@ pub struct Pack {
     pub has_previews: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct KeptFile {
-    pub path: KeptPath,
-    /// Wall time.
-    pub modified_ms: u64,
-    pub content: Content,
-}
-
-/// Where the bytes of a file are in the original.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Content {
-    Whole,
-    /// A file in a pack, or one of the files that a DVD title was joined from.
-    Part(Extent),
-    EmptyFolder,
-    /// The original was taken out of this file, as a title is out of a disc's image. Only a pack has all its bytes.
-    Container,
-}
-
-/// A range of an original, and the hash of its bytes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Extent {
-    pub offset: u64,
-    pub bytes: u64,
-    #[serde(with = "hex_hash")]
-    pub sha256: Hash,
-}
-
-impl Extent {
-    #[must_use]
-    pub fn range(&self) -> Range<u64> {
-        self.offset..self.offset.saturating_add(self.bytes)
-    }
-}
-
 impl KeptFiles {
+    /// Whether it has anything that only command version 27 can store.
+    #[must_use]
+    pub fn is_recorded(&self) -> bool {
+        self.files.iter().any(|file| file.version.is_some() || file.packed_as.is_some())
+    }
+
+    /// Whether a video with these names can get a further one.
+    #[must_use]
+    pub fn has_room_for(&self, name: &KeptFile) -> bool {
+        let bytes = name.path.as_str().len();
+        let used: usize = self.files.iter().map(|file| file.path.as_str().len()).sum();
+        self.files.len() < FILES_MAX
+            && (1..=PATH_BYTES_MAX).contains(&bytes)
+            && used + bytes <= PATHS_BYTES_MAX
+    }
+
+    /// Moves all files below a folder, as when an export is read back into one.
+    pub fn move_under(&mut self, folder: &FolderPath) {
+        for file in &mut self.files {
+            file.move_to(file.path.under(folder), self.pack.is_some());
+        }
+    }
+
     /// # Errors
     /// When a list or a path is above its limit, or a path is empty.
     pub fn check(&self) -> Result<(), Failure> {
-        let lengths = || self.files.iter().map(|file| file.path.as_str().len());
+        let lengths = || self.files.iter().map(|file| file.packed_path().as_str().len());
+        let has_valid_path = |file: &KeptFile| {
+            let paths = [&file.path, file.packed_path()];
+            paths.iter().all(|path| (1..=PATH_BYTES_MAX).contains(&path.as_str().len()))
+        };
         let videos = self.pack.as_ref().map_or(0, |pack| pack.videos.len());
 
         let what = if self.files.len() > FILES_MAX || lengths().sum::<usize>() > PATHS_BYTES_MAX {
             format!(
-                "a pack or a video has at most {FILES_MAX} files, with {PATHS_BYTES_MAX} bytes of paths"
+                "one upload can have at most {FILES_MAX} files, with {PATHS_BYTES_MAX} bytes of paths"
             )
-        } else if lengths().any(|bytes| !(1..=PATH_BYTES_MAX).contains(&bytes)) {
+        } else if !self.files.iter().all(has_valid_path) {
             format!("the path of a file must be 1 to {PATH_BYTES_MAX} bytes")
         } else if videos > PACK_VIDEOS_MAX {
-            format!("a pack belongs to at most {PACK_VIDEOS_MAX} videos")
+            format!("a file can belong to at most {PACK_VIDEOS_MAX} videos")
         } else {
             return Ok(());
         };
@@ -153,20 +152,6 @@ pub fn split_into_packs<T>(files: &[T], measure: impl Fn(&T) -> (&KeptPath, u64)
 
     packs.extend(Some(&files[first..]).filter(|rest| !rest.is_empty()));
     packs
-}
-
-/// Backups and exports have these records as JSON, where a hash should read as it does everywhere else.
-mod hex_hash {
-    use serde::{Deserialize, Deserializer, Serializer, de::Error};
-    use vs_core::hash::Hash;
-
-    pub(super) fn serialize<S: Serializer>(hash: &Hash, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(hash)
-    }
-
-    pub(super) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Hash, D::Error> {
-        String::deserialize(from)?.parse().map_err(D::Error::custom)
-    }
 }
 
 #[cfg(test)]

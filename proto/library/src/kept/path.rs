@@ -44,6 +44,12 @@ impl KeptPath {
         Self::new(&text)
     }
 
+    /// Returns a name from a command line as text, which the library takes for a path or for the name of a video.
+    #[must_use]
+    pub fn typed(bytes: &[u8]) -> String {
+        str::from_utf8(bytes).map_or_else(|_| Self::from_bytes(bytes).0, str::to_owned)
+    }
+
     /// The inverse of [`Self::from_bytes`].
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
@@ -91,23 +97,10 @@ impl KeptPath {
         folder.way_to(&whole).filter(|rest| !rest.is_empty()).map(Self::new)
     }
 
-    /// Returns where the file would be if it had followed its video from one folder to another.
-    ///
-    /// Names that both folders end with have not changed. So the thumbnail in `Card/THMBNL` follows a clip from `Card/CLIP`
-    /// to `Trip/CLIP`.
+    /// Returns the path of another file in the same folder.
     #[must_use]
-    pub fn moved(&self, from: &FolderPath, to: &FolderPath) -> Self {
-        let mut old = from.clone();
-        let mut new = to.clone();
-        while !old.is_top() && old.name() == new.name() {
-            old = old.parent();
-            new = new.parent();
-        }
-
-        match self.below(&old) {
-            Some(rest) => rest.under(&new),
-            None => Self::new(self.name()).under(to),
-        }
+    pub fn with_name(&self, name: &str) -> Self {
+        Self::new(name).under(&self.folder())
     }
 }
 
@@ -155,19 +148,5 @@ mod tests {
     fn a_name_that_looks_escaped_comes_back_too() {
         let name = "a\u{10ffe9}".as_bytes();
         assert_eq!(KeptPath::from_bytes(name).to_bytes(), name);
-    }
-
-    #[test]
-    fn a_file_follows_its_video() {
-        for (path, from, to, moved) in [
-            ("Card/THMBNL/a.jpg", "Card/CLIP", "Trip/CLIP", "Trip/THMBNL/a.jpg"),
-            ("Card/THMBNL/a.jpg", "Card/CLIP", "Best", "Best/a.jpg"),
-            ("Film/Subs/en.srt", "Film", "Seen", "Seen/Subs/en.srt"),
-            ("Other/a.mp4", "Card", "Card", "Other/a.mp4"),
-        ] {
-            let found =
-                KeptPath::new(path).moved(&FolderPath::of_tag(from), &FolderPath::of_tag(to));
-            assert_eq!(found.as_str(), moved);
-        }
     }
 }

@@ -222,6 +222,8 @@ pub struct BeginRequest {
     /// Ends as a duplicate without reading the library's copy, or fails with `conflict` if `FindKnown` would not find the file.
     #[prost(bool, tag = "26")]
     pub only_if_known: bool,
+    #[prost(enumeration = "PathRule", tag = "27")]
+    pub path_rule: i32,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct FindKnownRequest {
@@ -636,7 +638,8 @@ pub struct KeptFiles {
     /// The folder that it was in when it got its first files.
     #[prost(string, tag = "1")]
     pub origin: ::prost::alloc::string::String,
-    /// The node reads those of a pack from its bytes.
+    /// The node reads those of a pack from its bytes, and takes only their paths and versions from here.
+    /// Empty for a video that has no uploaded path.
     #[prost(message, repeated, tag = "2")]
     pub files: ::prost::alloc::vec::Vec<KeptFile>,
     /// Absent for a video.
@@ -669,6 +672,32 @@ pub struct KeptFile {
     /// Whether the original was taken out of this file, as a title is out of a disc's image.
     #[prost(bool, tag = "5")]
     pub is_container: bool,
+    /// The path in the pack's tar file, if that differs.
+    #[prost(string, tag = "6")]
+    pub packed_as: ::prost::alloc::string::String,
+    /// Absent until the library has recorded the file. Only a restore sends it.
+    #[prost(message, optional, tag = "7")]
+    pub version: ::core::option::Option<FileVersion>,
+}
+/// What the library records about one upload of a path.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FileVersion {
+    #[prost(uint64, tag = "1")]
+    pub uploaded_at_ms: u64,
+    #[prost(enumeration = "UploadedAs", tag = "2")]
+    pub uploaded_as: i32,
+    /// The path belongs to no account, although its video or pack does.
+    #[prost(bool, tag = "3")]
+    pub is_unowned: bool,
+    /// A later upload has taken the path.
+    #[prost(bool, tag = "4")]
+    pub is_replaced: bool,
+    /// The file is in the trash without its video or pack.
+    #[prost(bool, tag = "5")]
+    pub is_removed: bool,
+    /// Its folder counts as complete without it.
+    #[prost(bool, tag = "6")]
+    pub is_gap_accepted: bool,
 }
 /// A range of an original, and the hash of its bytes.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -683,7 +712,7 @@ pub struct Extent {
 /// A file that the library can return as it was uploaded.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct StoredFile {
-    /// Of several files that were uploaded under one path, the oldest keeps it, and the others are numbered.
+    /// If several accounts have uploaded under one path, the first keeps it, and the files of the others are numbered.
     #[prost(string, tag = "1")]
     pub path: ::prost::alloc::string::String,
     #[prost(uint64, tag = "2")]
@@ -696,6 +725,46 @@ pub struct StoredFile {
     /// Absent for an empty folder.
     #[prost(message, optional, tag = "5")]
     pub extent: ::core::option::Option<Extent>,
+    #[prost(uint64, tag = "6")]
+    pub uploaded_at_ms: u64,
+    /// Whether a later upload has taken its path.
+    #[prost(bool, tag = "7")]
+    pub is_earlier: bool,
+    #[prost(bool, tag = "8")]
+    pub is_trashed: bool,
+}
+/// What becomes of the path of a new file, which for a video is its folder and its file name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum PathRule {
+    /// The file takes the path, and the uploader's file that had it becomes an earlier version.
+    Replace = 0,
+    /// If the uploader has other bytes under the path, the new file is numbered. Restores and guests always get this rule.
+    Beside = 1,
+    /// `NameFiles` will follow. Until then, the video has the path only if that is free.
+    NamedLater = 2,
+}
+impl PathRule {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Replace => "PATH_RULE_REPLACE",
+            Self::Beside => "PATH_RULE_BESIDE",
+            Self::NamedLater => "PATH_RULE_NAMED_LATER",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "PATH_RULE_REPLACE" => Some(Self::Replace),
+            "PATH_RULE_BESIDE" => Some(Self::Beside),
+            "PATH_RULE_NAMED_LATER" => Some(Self::NamedLater),
+            _ => None,
+        }
+    }
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -922,6 +991,36 @@ impl DateSource {
             "DATE_SOURCE_NAME" => Some(Self::Name),
             "DATE_SOURCE_FOLDER" => Some(Self::Folder),
             "DATE_SOURCE_FILE_TIME" => Some(Self::FileTime),
+            _ => None,
+        }
+    }
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum UploadedAs {
+    PartOfFolder = 0,
+    SingleVideo = 1,
+    /// The uploader has yet to send the video's exact path.
+    Provisional = 2,
+}
+impl UploadedAs {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::PartOfFolder => "UPLOADED_AS_PART_OF_FOLDER",
+            Self::SingleVideo => "UPLOADED_AS_SINGLE_VIDEO",
+            Self::Provisional => "UPLOADED_AS_PROVISIONAL",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "UPLOADED_AS_PART_OF_FOLDER" => Some(Self::PartOfFolder),
+            "UPLOADED_AS_SINGLE_VIDEO" => Some(Self::SingleVideo),
+            "UPLOADED_AS_PROVISIONAL" => Some(Self::Provisional),
             _ => None,
         }
     }
@@ -2169,6 +2268,11 @@ pub struct Reclaim {
     /// Whether a backup had the video before that backup was found missing or damaged.
     #[prost(bool, tag = "6")]
     pub may_remain_in_backup: bool,
+    /// The first few uploaded folders, other than its own, that are incomplete without the video, and how many there are.
+    #[prost(string, repeated, tag = "7")]
+    pub other_folders: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(uint64, tag = "8")]
+    pub other_folder_count: u64,
 }
 /// A unique prefix of at least 3 characters of the id, the whole id, the exact title, or the name of the file.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -12484,6 +12588,9 @@ pub struct Folder {
     /// Present if it is named after this series, and has nothing but episodes and extras of it.
     #[prost(message, optional, tag = "6")]
     pub series: ::core::option::Option<Series>,
+    /// The files in it and below it that belong to no video, such as photos.
+    #[prost(uint64, tag = "7")]
+    pub files: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Series {
@@ -12567,6 +12674,9 @@ pub struct RenameFolderResponse {
     /// The caller sees a folder at the new path already, so the two are merged.
     #[prost(bool, tag = "3")]
     pub merges: bool,
+    /// The uploaded paths that have changed, of videos and other files.
+    #[prost(uint64, tag = "4")]
+    pub files: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SetFolderViewersRequest {
@@ -19678,8 +19788,12 @@ pub struct VideoName {
     #[prost(message, optional, tag = "2")]
     pub file: ::core::option::Option<KeptFile>,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct NameFilesResponse {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NameFilesResponse {
+    /// The paths that had other bytes, which are now earlier versions.
+    #[prost(string, repeated, tag = "1")]
+    pub replaced: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PlanFilesRequest {
     /// The videos that the files belong to. Without any, they are the caller's files of a folder.
@@ -19697,26 +19811,162 @@ pub struct LocalFile {
     /// Empty for an empty folder.
     #[prost(bytes = "vec", tag = "2")]
     pub sha256: ::prost::alloc::vec::Vec<u8>,
+    /// If it is given, `CheckFiles` reads only this video or pack.
+    #[prost(string, tag = "3")]
+    pub holder: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PlanFilesResponse {
     /// One for each file, in their order.
     #[prost(enumeration = "FilePlan", repeated, tag = "1")]
     pub plans: ::prost::alloc::vec::Vec<i32>,
+    /// Whether a changed file takes its path. It is numbered instead until the cluster has command version 27.
+    #[prost(bool, tag = "2")]
+    pub replaces: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListFilesRequest {
     #[prost(string, tag = "1")]
     pub folder: ::prost::alloc::string::String,
+    /// Lists only the files whose names have all these words, and then neither gaps nor videos that are left out.
+    #[prost(string, repeated, tag = "2")]
+    pub words: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
+/// A part of a list. All paths are below the folder.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct StoredFiles {
-    /// Their paths are below the folder.
+    /// The newest version of each path, unless that is in the trash, and the empty folders.
     #[prost(message, repeated, tag = "1")]
     pub files: ::prost::alloc::vec::Vec<StoredFile>,
     /// The paths of videos whose original was not kept.
     #[prost(string, repeated, tag = "2")]
     pub without_original: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The earlier versions, and the files in the trash.
+    #[prost(message, repeated, tag = "3")]
+    pub others: ::prost::alloc::vec::Vec<StoredFile>,
+    #[prost(message, repeated, tag = "4")]
+    pub left_out: ::prost::alloc::vec::Vec<LeftOutVideo>,
+    /// Only the first part has these two. The folder is spelt as the library has it.
+    #[prost(message, optional, tag = "5")]
+    pub gaps: ::core::option::Option<Gaps>,
+    #[prost(string, tag = "6")]
+    pub folder: ::prost::alloc::string::String,
+}
+/// A video in the folder whose file is not among the folder's files.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LeftOutVideo {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub title: ::prost::alloc::string::String,
+    #[prost(enumeration = "LeftOutReason", tag = "3")]
+    pub reason: i32,
+    /// A path that it was uploaded under, from the top of the library.
+    #[prost(string, tag = "4")]
+    pub path: ::prost::alloc::string::String,
+}
+/// The files that a folder was uploaded with, and no longer has.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Gaps {
+    #[prost(uint64, tag = "1")]
+    pub trashed: u64,
+    #[prost(uint64, tag = "2")]
+    pub purged: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetFilesRequest {
+    /// At most 1,000 paths from the top of the library. The name alone will do for a file that is no video, if it is unique.
+    #[prost(string, repeated, tag = "1")]
+    pub names: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetFilesResponse {
+    /// A name that means a video, or nothing, is left out.
+    #[prost(message, repeated, tag = "1")]
+    pub files: ::prost::alloc::vec::Vec<NamedFile>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct NamedFile {
+    /// The index of its name in the request.
+    #[prost(uint32, tag = "1")]
+    pub index: u32,
+    /// The newest first. Their paths start at the top of the library.
+    #[prost(message, repeated, tag = "2")]
+    pub versions: ::prost::alloc::vec::Vec<StoredFile>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChangeFilesRequest {
+    /// As in `GetFilesRequest`.
+    #[prost(string, repeated, tag = "1")]
+    pub names: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(enumeration = "FileChange", tag = "2")]
+    pub change: i32,
+    #[prost(bool, tag = "3")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ChangeFilesResponse {
+    /// A name that means a video, or nothing, is left out.
+    #[prost(message, repeated, tag = "1")]
+    pub files: ::prost::alloc::vec::Vec<ChangedFile>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChangedFile {
+    /// The index of its name in the request.
+    #[prost(uint32, tag = "1")]
+    pub index: u32,
+    #[prost(string, tag = "2")]
+    pub path: ::prost::alloc::string::String,
+    /// How many versions were changed.
+    #[prost(uint32, tag = "3")]
+    pub versions: u32,
+    /// The videos that have no other path. They were not changed, and the caller is to remove, restore or purge them as videos.
+    #[prost(string, repeated, tag = "4")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Why nothing was changed, if so.
+    #[prost(message, optional, tag = "5")]
+    pub failure: ::core::option::Option<Failure>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AcceptGapsRequest {
+    #[prost(string, tag = "1")]
+    pub folder: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PlaceCardRequest {
+    /// The folder that the top of the card would be uploaded to.
+    #[prost(string, tag = "1")]
+    pub folder: ::prost::alloc::string::String,
+    /// Its clips and photos, at most 20,000.
+    #[prost(message, repeated, tag = "2")]
+    pub files: ::prost::alloc::vec::Vec<CardFile>,
+    /// The answers for the earlier cards of the same upload into this folder.
+    #[prost(string, repeated, tag = "3")]
+    pub taken: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CardFile {
+    /// Below the top of the card.
+    #[prost(string, tag = "1")]
+    pub path: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub bytes: u64,
+    #[prost(uint64, tag = "3")]
+    pub modified_at_ms: u64,
+    /// Empty until the library asks for it. Without it, a file with another date counts as another file.
+    #[prost(bytes = "vec", tag = "4")]
+    pub sha256: ::prost::alloc::vec::Vec<u8>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CardPlace {
+    /// The subfolder for the card, such as `Card 2`. Empty if it belongs into the folder itself.
+    #[prost(string, tag = "1")]
+    pub subfolder: ::prost::alloc::string::String,
+    /// The indexes of the files whose hashes may change the answer.
+    #[prost(uint32, repeated, tag = "2")]
+    pub needs_hash: ::prost::alloc::vec::Vec<u32>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CheckFilesRequest {
@@ -19771,7 +20021,7 @@ pub struct FileCheck {
 pub enum FilePlan {
     New = 0,
     Kept = 1,
-    /// The library has other bytes under this path, and keeps them.
+    /// The library has other bytes under this path, and keeps them as an earlier version.
     Changed = 2,
 }
 impl FilePlan {
@@ -19792,6 +20042,76 @@ impl FilePlan {
             "FILE_PLAN_NEW" => Some(Self::New),
             "FILE_PLAN_KEPT" => Some(Self::Kept),
             "FILE_PLAN_CHANGED" => Some(Self::Changed),
+            _ => None,
+        }
+    }
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum LeftOutReason {
+    /// The library has cut or recorded it, or its upload was interrupted.
+    NoPath = 0,
+    /// It was uploaded with another folder.
+    Elsewhere = 1,
+    /// A later upload has taken its path.
+    Replaced = 2,
+}
+impl LeftOutReason {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::NoPath => "LEFT_OUT_REASON_NO_PATH",
+            Self::Elsewhere => "LEFT_OUT_REASON_ELSEWHERE",
+            Self::Replaced => "LEFT_OUT_REASON_REPLACED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "LEFT_OUT_REASON_NO_PATH" => Some(Self::NoPath),
+            "LEFT_OUT_REASON_ELSEWHERE" => Some(Self::Elsewhere),
+            "LEFT_OUT_REASON_REPLACED" => Some(Self::Replaced),
+            _ => None,
+        }
+    }
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum FileChange {
+    Unspecified = 0,
+    /// Moves all versions to the trash.
+    Remove = 1,
+    /// Moves all versions but the newest to the trash.
+    RemoveEarlier = 2,
+    Restore = 3,
+    /// Deletes the versions that are in the trash.
+    Purge = 4,
+}
+impl FileChange {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "FILE_CHANGE_UNSPECIFIED",
+            Self::Remove => "FILE_CHANGE_REMOVE",
+            Self::RemoveEarlier => "FILE_CHANGE_REMOVE_EARLIER",
+            Self::Restore => "FILE_CHANGE_RESTORE",
+            Self::Purge => "FILE_CHANGE_PURGE",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "FILE_CHANGE_UNSPECIFIED" => Some(Self::Unspecified),
+            "FILE_CHANGE_REMOVE" => Some(Self::Remove),
+            "FILE_CHANGE_REMOVE_EARLIER" => Some(Self::RemoveEarlier),
+            "FILE_CHANGE_RESTORE" => Some(Self::Restore),
+            "FILE_CHANGE_PURGE" => Some(Self::Purge),
             _ => None,
         }
     }
@@ -19994,6 +20314,88 @@ pub mod files_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Files", "ListFiles"));
             self.inner.server_streaming(req, path, codec).await
         }
+        /// Finds files by their paths, with all their versions.
+        pub async fn get_files(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetFilesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetFilesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::SharedCodec;
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Files/GetFiles");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Files", "GetFiles"));
+            crate::unary::call(&mut self.inner, req, path, codec).await
+        }
+        /// Moves files to the trash, takes them out of it, or purges them.
+        pub async fn change_files(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ChangeFilesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ChangeFilesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::SharedCodec;
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Files/ChangeFiles");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Files", "ChangeFiles"));
+            crate::unary::call(&mut self.inner, req, path, codec).await
+        }
+        /// Lets a folder count as complete without its files that are in the trash or were purged.
+        pub async fn accept_gaps(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AcceptGapsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Gaps>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::SharedCodec;
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Files/AcceptGaps");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Files", "AcceptGaps"));
+            crate::unary::call(&mut self.inner, req, path, codec).await
+        }
+        /// Says where a camera's card belongs, so that it does not replace the clips of another card.
+        pub async fn place_card(
+            &mut self,
+            request: impl tonic::IntoRequest<super::PlaceCardRequest>,
+        ) -> std::result::Result<tonic::Response<super::CardPlace>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::SharedCodec;
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Files/PlaceCard");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Files", "PlaceCard"));
+            crate::unary::call(&mut self.inner, req, path, codec).await
+        }
         /// Finds files by their content, and has the nodes read every copy. Answers once for each file, in any order.
         pub async fn check_files(
             &mut self,
@@ -20059,6 +20461,32 @@ pub mod files_server {
             &self,
             request: tonic::Request<super::ListFilesRequest>,
         ) -> std::result::Result<tonic::Response<Self::ListFilesStream>, tonic::Status>;
+        /// Finds files by their paths, with all their versions.
+        async fn get_files(
+            &self,
+            request: tonic::Request<super::GetFilesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetFilesResponse>,
+            tonic::Status,
+        >;
+        /// Moves files to the trash, takes them out of it, or purges them.
+        async fn change_files(
+            &self,
+            request: tonic::Request<super::ChangeFilesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ChangeFilesResponse>,
+            tonic::Status,
+        >;
+        /// Lets a folder count as complete without its files that are in the trash or were purged.
+        async fn accept_gaps(
+            &self,
+            request: tonic::Request<super::AcceptGapsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Gaps>, tonic::Status>;
+        /// Says where a camera's card belongs, so that it does not replace the clips of another card.
+        async fn place_card(
+            &self,
+            request: tonic::Request<super::PlaceCardRequest>,
+        ) -> std::result::Result<tonic::Response<super::CardPlace>, tonic::Status>;
         /// Server streaming response type for the CheckFiles method.
         type CheckFilesStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<super::FileCheck, tonic::Status>,
@@ -20275,6 +20703,178 @@ pub mod files_server {
                                 max_encoding_message_size,
                             );
                         let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Files/GetFiles" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetFilesSvc<T: Files>(pub Arc<T>);
+                    impl<T: Files> tonic::server::UnaryService<super::GetFilesRequest>
+                    for GetFilesSvc<T> {
+                        type Response = super::GetFilesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetFilesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Files>::get_files(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetFilesSvc(inner);
+                        let codec = crate::unary::SharedCodec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Files/ChangeFiles" => {
+                    #[allow(non_camel_case_types)]
+                    struct ChangeFilesSvc<T: Files>(pub Arc<T>);
+                    impl<T: Files> tonic::server::UnaryService<super::ChangeFilesRequest>
+                    for ChangeFilesSvc<T> {
+                        type Response = super::ChangeFilesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ChangeFilesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Files>::change_files(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ChangeFilesSvc(inner);
+                        let codec = crate::unary::SharedCodec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Files/AcceptGaps" => {
+                    #[allow(non_camel_case_types)]
+                    struct AcceptGapsSvc<T: Files>(pub Arc<T>);
+                    impl<T: Files> tonic::server::UnaryService<super::AcceptGapsRequest>
+                    for AcceptGapsSvc<T> {
+                        type Response = super::Gaps;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::AcceptGapsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Files>::accept_gaps(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AcceptGapsSvc(inner);
+                        let codec = crate::unary::SharedCodec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Files/PlaceCard" => {
+                    #[allow(non_camel_case_types)]
+                    struct PlaceCardSvc<T: Files>(pub Arc<T>);
+                    impl<T: Files> tonic::server::UnaryService<super::PlaceCardRequest>
+                    for PlaceCardSvc<T> {
+                        type Response = super::CardPlace;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::PlaceCardRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Files>::place_card(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = PlaceCardSvc(inner);
+                        let codec = crate::unary::SharedCodec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Handler::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)

@@ -60,9 +60,11 @@ const NOT_SAVED: &[&[&str]] = &[
         "Dedup",
         "EpochRefCounts",
         "ExpiryQueue",
+        "Files",
         "PacksOfVideo",
         "PlaylistRanks",
         "ProgressByVideo",
+        "RemovedFiles",
         "TombstoneQueue",
     ],
     // A restore uploads each file again, which makes these anew.
@@ -153,6 +155,8 @@ const NOT_COMPARED: &[&[&str]] = &[
     &["Accounts.created_ms"],
     // These need an import or a watched folder.
     &["PurgedSources", "Playlists.source", "Videos.facts.chapters", "Videos.facts.renamed_to"],
+    // A restore also counts the files in the trash as purged, which `cards::histories` checks.
+    &["Gaps"],
     // These need a live stream.
     &["Channels.last_recording", "Videos.facts.peak_viewers"],
     // These need single sign-on, a certificate, and a rule by an uploader.

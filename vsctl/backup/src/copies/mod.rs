@@ -20,7 +20,7 @@ use vs_core::{
 use vs_library::kept::FILES_MAX;
 use vs_wire::v1;
 use vsctl_base::context::Context;
-use vsctl_transfer::verify::{VerifiedFile, verify};
+use vsctl_transfer::verify::{StoredFile, VerifiedFile, verify, verify_stored};
 
 use crate::{
     medium::place::is_in_bucket,
@@ -91,12 +91,20 @@ impl CountedFile {
     }
 }
 
+/// The files whose copies are counted.
+#[derive(Debug)]
+pub enum Subjects {
+    Local(Vec<PathBuf>),
+    Stored(Vec<StoredFile>),
+}
+
 /// Returns an answer for each file, in their order.
 pub async fn count_copies(
-    paths: Vec<PathBuf>,
+    subjects: Subjects,
     options: &CountOptions,
     context: &Context,
 ) -> Result<Vec<CountedFile>, Failure> {
+    let are_local = matches!(subjects, Subjects::Local(_));
     let (queue, checked) = mpsc::unbounded();
     let consult_all = async {
         let mut counter = None;
@@ -109,7 +117,7 @@ pub async fn count_copies(
             if page.iter().any(|file| has_few_copies(file, options)) {
                 let counter = match &mut counter {
                     Some(counter) => counter,
-                    None => counter.insert(Counter::new(options, context).await?),
+                    None => counter.insert(Counter::new(options, are_local, context).await?),
                 };
                 counter.consult_backups(&mut page).await;
             }
@@ -118,7 +126,13 @@ pub async fn count_copies(
         Ok(files)
     };
 
-    try_join(verify(paths, queue, context), consult_all).await.map(|((), files)| files)
+    let check_all = async {
+        match subjects {
+            Subjects::Local(paths) => verify(paths, queue, context).await,
+            Subjects::Stored(files) => verify_stored(files, queue, context).await,
+        }
+    };
+    try_join(check_all, consult_all).await.map(|((), files)| files)
 }
 
 fn has_few_copies(file: &CountedFile, options: &CountOptions) -> bool {
@@ -133,7 +147,11 @@ struct Counter<'a> {
 }
 
 impl<'a> Counter<'a> {
-    async fn new(options: &'a CountOptions, context: &'a Context) -> Result<Self, Failure> {
+    async fn new(
+        options: &'a CountOptions,
+        are_local: bool,
+        context: &'a Context,
+    ) -> Result<Self, Failure> {
         let (mut located, library_sites) = locate(context).await?;
 
         // Reading a bucket takes longer, and may cost money.
@@ -142,7 +160,7 @@ impl<'a> Counter<'a> {
             ConsultedBackup::new(backup, &options.store, options.key_file.as_deref(), context)
         };
         let backups = located.into_iter().map(consult).collect();
-        let judge = Judge { library_sites, enclosing: EnclosingBackups::default() };
+        let judge = Judge { library_sites, enclosing: are_local.then(EnclosingBackups::default) };
         Ok(Self { options, backups, judge })
     }
 
@@ -179,7 +197,8 @@ impl<'a> Counter<'a> {
 /// What a backup has to be independent of.
 struct Judge {
     library_sites: Vec<Site>,
-    enclosing: EnclosingBackups,
+    /// `None` if the files are not local ones.
+    enclosing: Option<EnclosingBackups>,
 }
 
 impl Judge {
@@ -205,7 +224,8 @@ impl Judge {
 
         // No declaration makes a folder independent of the files in it.
         if !is_in_bucket(&backup.place)
-            && let Some(around) = self.enclosing.site_around(&file.file.path)
+            && let Some(around) =
+                self.enclosing.as_mut().and_then(|it| it.site_around(&file.file.path))
         {
             let around = around.with_declaration(site.kind == SiteKind::DeclaredRemote);
             if site.independence_from([&around]) != Independence::Independent {

@@ -166,11 +166,12 @@ async fn shown_videos(context: &Context) -> Result<Inventory, Failure> {
     }
 
     // The packs are in no list of videos.
-    for file in list_files("", context).await?.files.into_iter().filter(|file| file.is_in_pack) {
+    let v1::StoredFiles { files, others, .. } = list_files("", &[], context).await?;
+    for file in files.into_iter().chain(others).filter(|file| file.is_in_pack && !file.is_trashed) {
         let Ok(id) = file.holder.parse() else { continue };
         let listed = ListedVideo {
             state: VideoState::Unsaved,
-            title: format!("the pack of {}", KeptPath::new(&file.path)),
+            title: format!("{} and the files beside it", KeptPath::new(&file.path)),
             fingerprint: 0,
             edited: 0,
             listed_index: inventory.videos.len() as u64,

@@ -157,11 +157,14 @@ fn name_joined_file(record: &Record, file: &mut SavedFile, facts: &mut VideoFact
 
     // That name must not make an episode or a film of it.
     facts.ignore_new_file_name();
+    // Nobody has uploaded the file, so it has no path in the tree of uploaded files.
+    facts.kept = Some(Box::default());
 }
 
 fn saved_file(record: &Record, sidecars: Vec<v1::Sidecar>) -> SavedFile {
     SavedFile {
         name: record.file_name.clone(),
+        modified_ms: record.file_modified_ms,
         sidecars,
         more_facts_json: record.own.facts.more.to_wire(),
     }

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use vs_core::error::{ErrorCode, Exit, Failure};
-use vsctl_backup::{medium::folder::check_parent_exists, selection::Selection};
+use vsctl_backup::{extract::Layout, medium::folder::check_parent_exists, selection::Selection};
 use vsctl_terminal::app::App;
 
 use super::{
@@ -33,6 +33,9 @@ pub(crate) struct ExtractArgs {
     /// Add details, playlists and checksums, as `vsctl export` does
     #[arg(long)]
     export: bool,
+    /// Write every file under its uploaded path
+    #[arg(long, conflicts_with = "export")]
+    as_uploaded: bool,
 }
 
 /// Runs `vsctl backup extract`.
@@ -51,8 +54,12 @@ pub(super) async fn run(args: ExtractArgs, app: &App) -> anyhow::Result<Exit> {
 
     let backup = args.place.open(app).await?;
 
+    let layout = match (args.export, args.as_uploaded) {
+        (true, _) => Layout::Export,
+        (false, true) => Layout::AsUploaded,
+        (false, false) => Layout::ByTitle,
+    };
     let incomplete =
-        vsctl_backup::extract::run(&backup, &selection, &args.to, args.export, &mut report, app)
-            .await?;
-    report::finish(report, "written", Vec::from_iter(incomplete), app)
+        vsctl_backup::extract::run(&backup, &selection, &args.to, layout, &mut report, app).await?;
+    report::finish(report, "written", incomplete, app)
 }

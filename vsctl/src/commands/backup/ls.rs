@@ -72,8 +72,6 @@ row! {
         created_at: Option<Timestamp> = timestamp(record.created_at_ms),
         /// Whether it had left the library by the last run.
         removed: bool = record.is_removed,
-        /// Whether it is a pack of kept files, and no video.
-        pack: bool = record.pack().is_some(),
     }
 }
 
@@ -95,7 +93,8 @@ async fn list_videos(place: PlaceArgs, app: &App) -> anyhow::Result<Exit> {
     VIDEOS.check(&app.style)?;
     let backup = place.open(app).await?;
 
-    let mut records = Vec::from_iter(backup.records.values());
+    let mut records =
+        Vec::from_iter(backup.records.values().filter(|record| record.pack().is_none()));
     records.sort_by_key(|record| Reverse(record.created_at_ms));
     output::list(
         &app.style,

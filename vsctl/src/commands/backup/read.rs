@@ -13,7 +13,7 @@ use super::{flags::PlaceArgs, supervised};
 pub(crate) struct ReadArgs {
     #[command(flatten)]
     place: PlaceArgs,
-    /// The id of a video or a pack, and the hash of its original
+    /// The id under which a file is stored, and the hash of that original
     #[arg(value_name = "ID=SHA256", value_parser = parse_original)]
     originals: Vec<Original>,
 }

@@ -114,7 +114,7 @@ fn summary(report: &Report<'_>, verb: &str, is_rest_ok: bool, app: &App) -> Stri
 
     // The words are the keys, so the counts are in alphabetical order.
     let mut counts = BTreeMap::<&str, u64>::new();
-    for row in &report.videos {
+    for row in listed(report) {
         *counts.entry(row.status.as_str()).or_default() += 1;
     }
     let counts: String =
@@ -122,7 +122,7 @@ fn summary(report: &Report<'_>, verb: &str, is_rest_ok: bool, app: &App) -> Stri
 
     let packs = report.videos.iter().filter(|row| report.packs.contains(&row.id)).count();
     let mut videos = counted(report.videos.len() - packs, "video");
-    videos.extend((packs > 0).then(|| format!(" and {} of files", counted(packs, "pack"))));
+    videos.extend((packs > 0).then_some(" and other files"));
 
     let bytes = human::bytes(&app.style, report.videos.iter().map(|row| row.bytes).sum());
     format!("{mark} {videos}{counts}; {bytes} {verb}\n")

@@ -242,5 +242,7 @@ pub(super) fn tags_of(source: &Source) -> Vec<v1::Tag> {
 }
 
 pub(super) fn video_options(tags: Vec<v1::Tag>) -> VideoOptions {
-    VideoOptions { tags, on_duplicate: OnDuplicate::Leave, ..VideoOptions::default() }
+    // Two imported videos with one title are not versions of one file.
+    let path_rule = v1::PathRule::Beside;
+    VideoOptions { tags, on_duplicate: OnDuplicate::Leave, path_rule, ..VideoOptions::default() }
 }

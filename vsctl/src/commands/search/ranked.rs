@@ -15,6 +15,7 @@ use vsctl_terminal::{app::App, output};
 
 use crate::{
     commands::{
+        files::list::mention_matches,
         ls::{self, LsArgs},
         posters,
     },
@@ -35,7 +36,7 @@ pub(crate) struct SearchArgs {
     #[command(flatten)]
     pub(crate) list: LsArgs,
     /// Find the moments whose picture fits the words
-    #[arg(long, conflicts_with_all = ["watch", "as_account"])]
+    #[arg(long, conflicts_with_all = ["watch", "as_account", "files"])]
     seen: bool,
 }
 
@@ -46,8 +47,10 @@ pub(crate) async fn run(
 ) -> anyhow::Result<Exit> {
     // Scripts pipe bare ids into `rm`, so those must not grow by near matches, which only `--seen` asks for.
     let list = args.to_query(app)?;
-    let is_ranked =
-        app.style.format != OutputFormat::Name && !args.watch && !list.filter.wants_trash();
+    let is_ranked = app.style.format != OutputFormat::Name
+        && !args.watch
+        && !args.file_list.files
+        && !list.filter.wants_trash();
     let ranked_offset = if is_ranked || seen { list.from.offset() } else { None };
     let Some(offset) = ranked_offset else {
         return ls::run(args, app).await;
@@ -69,7 +72,12 @@ pub(crate) async fn run(
     }
     app.print_next_page(next.as_deref());
 
-    if app.style.is_for_people() {
+    let has_videos = found.videos().next().is_some();
+    let looks_for_files =
+        app.style.is_for_people() && !seen && offset == 0 && !args.words.is_empty();
+    let has_files = looks_for_files && mention_matches(&args.folder, &args.words, app).await;
+
+    if app.style.is_for_people() && (has_videos || !has_files) {
         print_advice(&found, seen, app);
     }
     Ok(Exit::Ok)

@@ -202,7 +202,8 @@ impl Batch {
         let again = command_line_without("--no-resume");
         let note_progress = |result: &BatchResult| {
             if total > 1 {
-                let summary = self.summary(result, total);
+                // This runs after each file, so it must not read the rows.
+                let summary = Self::counts(result, result.trashed.len(), total);
                 app.ui.set_interrupt_message(Some(format!(
                     "interrupted; {summary}\nresume with: {again}"
                 )));
@@ -423,6 +424,18 @@ impl Batch {
             .iter()
             .filter(|row| row.trashed && row.deduplicated && row.error.is_none())
             .count();
+        let mut text = Self::counts(result, trashed, total);
+
+        let sidecars: HashSet<_> = result.rows.iter().flat_map(|row| &row.sidecars).collect();
+        if !sidecars.is_empty() {
+            text += &format!(", {} kept as subtitles or posters", sidecars.len());
+        }
+        text.extend(Self::other_files_text(result).map(|kept| format!(", {kept}")));
+        text.extend(self.skipped.summary(&sidecars).map(|skipped| format!(", {skipped}")));
+        text + &result.notes
+    }
+
+    fn counts(result: &BatchResult, trashed: usize, total: usize) -> String {
         let counts = [
             (result.known.saturating_sub(trashed), "already in the library"),
             (trashed, "in the trash"),
@@ -435,14 +448,7 @@ impl Batch {
                 text += &format!(", {count} {what}");
             }
         }
-
-        let sidecars: HashSet<_> = result.rows.iter().flat_map(|row| &row.sidecars).collect();
-        if !sidecars.is_empty() {
-            text += &format!(", {} kept as subtitles or posters", sidecars.len());
-        }
-        text.extend(Self::other_files_text(result).map(|kept| format!(", {kept}")));
-        text.extend(self.skipped.summary(&sidecars).map(|skipped| format!(", {skipped}")));
-        text + &result.notes
+        text
     }
 
     /// Reports the outcome of one file at once.

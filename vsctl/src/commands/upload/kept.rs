@@ -13,7 +13,7 @@ use vs_core::{
 use vsctl_terminal::app::App;
 use vsctl_transfer::{
     scan::{skipped::SkippedFiles, unreadable::ReadFault},
-    upload::keep::KeepReport,
+    upload::{cards::PlacedCard, keep::KeepReport},
 };
 
 /// Returns a count such as `8 other files kept (2 of them were already)`, or `None` if no file counts.
@@ -37,11 +37,17 @@ pub(super) fn print_companions(report: &KeepReport, app: &App) {
 }
 
 pub(super) fn print_problems(report: &KeepReport, app: &App) {
-    for path in &report.changed {
-        let path = path.display();
-        app.ui.message(&sanitize(&format!(
+    let verb = if app.dry_run { "would replace" } else { "replaced" };
+    report.replaced.iter().for_each(|path| app.ui.message(&format!("  {verb} {path}")));
+    if !report.replaced.is_empty() {
+        app.ui.message(
+            "note: the earlier versions stay in the library; see `vsctl ls --files --versions`",
+        );
+    }
+    for path in &report.numbered {
+        app.ui.message(&format!(
             "! {path} differs from the kept file of that name; the library keeps both"
-        )));
+        ));
     }
     if let Some(first) = report.orphaned.first() {
         let files = counted(report.orphaned.len(), "file");
@@ -52,6 +58,17 @@ pub(super) fn print_problems(report: &KeepReport, app: &App) {
     }
     for failure in &report.failures {
         print_failure(failure, app.connection.color.value);
+    }
+}
+
+/// Says where each card goes whose folder has another card.
+pub(super) fn print_placed_cards(cards: &[PlacedCard], app: &App) {
+    for PlacedCard { top, folder } in cards {
+        let other = folder.parent();
+        let top = top.display();
+        app.ui.message(&sanitize(&format!(
+            "note: {other} has another card with the same file names, so {top} goes into {folder}"
+        )));
     }
 }
 

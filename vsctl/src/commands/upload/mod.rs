@@ -15,7 +15,7 @@ use std::{
     collections::{BTreeSet, HashSet},
     fs::{File, OpenOptions},
     path::{Path, PathBuf},
-    sync::Mutex,
+    sync::{Arc, Mutex},
 };
 
 use clap::{ArgAction, Args, ValueHint};
@@ -32,10 +32,11 @@ use vsctl_transfer::{
     scan::{
         discs::extra::DiscExtra,
         files::{FoundFiles, Input, InputResult, collect_inputs},
+        inventory::KeepPlan,
         selection::{FilePattern, FolderOptions},
     },
     upload::{
-        beside,
+        beside, cards,
         exported_packs::ExportedPacks,
         limits::BandwidthLimit,
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
@@ -178,6 +179,8 @@ pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit>
 
     let has_packs = !kept.groups.is_empty();
     if app.dry_run {
+        // A plan is made without a library too, and reports a failure to reach it later.
+        let _ = args.plan_paths(&mut options, &kept, app).await;
         let transfer = args.transfer_options(options, &inputs, has_packs, String::new());
         let plan = Box::pin(dry_run::Plan::make(inputs, &kept, &transfer, app)).await;
         let new_files = plan.new_inputs();
@@ -209,6 +212,7 @@ pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit>
         options.base_folder =
             beside::base_folder(&inputs, &args.paths, options.private, app).await?;
     }
+    args.plan_paths(&mut options, &kept, app).await?;
     if options.on_duplicate == OnDuplicate::New && options.redundancy != Redundancy::Auto {
         app.ui.message(
             "! --redundancy only applies to new data: a duplicate shares the chunks and the scheme of the \
@@ -269,6 +273,25 @@ impl UploadArgs {
             private: self.private,
             ..VideoOptions::default()
         })
+    }
+
+    /// Finds the places of cameras' cards. The files of a watched folder are versions of each other instead.
+    async fn plan_paths(
+        &self,
+        options: &mut VideoOptions,
+        kept: &KeepPlan,
+        app: &App,
+    ) -> Result<(), Failure> {
+        if self.watch {
+            options.path_rule = vs_wire::v1::PathRule::NamedLater;
+            return Ok(());
+        }
+
+        let (paths, placed) =
+            cards::plan_paths(kept, &self.paths, &options.top_folder(), app).await?;
+        kept::print_placed_cards(&placed, app);
+        options.paths = Arc::new(paths);
+        Ok(())
     }
 
     fn folder_options(&self) -> FolderOptions {

@@ -16,7 +16,10 @@ const HINTS_BY_STATE: [(&[FileState], &str); 4] = [
         &[FileState::Missing, FileState::Different],
         "to store the missing files, repeat their upload with `--all-files`",
     ),
-    (&[FileState::Trashed], "take a video out of the trash with `vsctl restore ID`"),
+    (
+        &[FileState::Trashed],
+        "take a video out of the trash with `vsctl restore ID`; `vsctl ls --files --trashed` lists the other files there",
+    ),
     (&[FileState::Damaged], "to replace the damaged copies, repeat their upload with `--verify`"),
     (&[FileState::Unchecked], "see `vsctl status`, and verify again"),
 ];

@@ -1,38 +1,40 @@
-//! `vsctl verify`: answers whether local files may be deleted.
+//! `vsctl verify`: answers whether local files may be deleted, or whether a stored folder is complete.
 //!
 //! Invariant: it exits with 0 only if it has found files, and each is intact and has enough copies.
 
 mod advice;
+mod report;
+mod stored;
 mod verdict;
 
 use std::path::PathBuf;
 
 use clap::{Args, ValueHint};
+use clap_complete::ArgValueCompleter;
 use vs_client::{cli::print_failure, s3::options::StoreOptions};
 use vs_core::{
     error::{Exit, Failure},
-    text::{counted, sanitize},
+    text::counted,
 };
-use vs_json::values::non_empty;
-use vsctl_backup::copies::{CountOptions, CountedFile, count_copies};
+use vsctl_backup::copies::{CountOptions, CountedFile, Subjects, count_copies};
 use vsctl_terminal::{
     app::App,
-    output::{
-        self,
-        schema::{Column, Schema, keys, row},
-    },
+    output::{self},
 };
 use vsctl_transfer::{
     scan::local_tree::LocalTree,
     verify::{Outcome, VerifiedFile},
 };
 
-use verdict::{Finding, Verdict};
+use self::report::{FILES, print};
+use crate::completion;
+use verdict::Verdict;
 
 const AFTER_HELP: &str = "\
 Examples:
   vsctl verify /media/card
   vsctl verify --copies 3 Holiday/ -o json
+  vsctl verify --folder Trip
 
 It reads each file from its card or disk, and has the nodes read every copy. If
 those are too few, it reads the file from backups. It exits with 0 only if all
@@ -47,8 +49,14 @@ const LITTER_NAMES_MAX: usize = 3;
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct VerifyArgs {
     /// Files and folders
-    #[arg(value_name = "PATH", required = true, value_hint = ValueHint::AnyPath)]
+    #[arg(value_name = "PATH", required_unless_present = "folder", value_hint = ValueHint::AnyPath)]
     paths: Vec<PathBuf>,
+    /// Check this folder of the library instead; / is all of it
+    #[arg(long, value_name = "FOLDER", conflicts_with = "paths", add = ArgValueCompleter::new(completion::folders))]
+    folder: Option<String>,
+    /// With --folder: count it as complete without its removed files
+    #[arg(long, requires = "folder", conflicts_with = "paths")]
+    accept_gaps: bool,
     /// The independent copies that each file needs
     #[arg(long, value_name = "N", default_value_t = 2, value_parser = clap::value_parser!(u32).range(1..))]
     copies: u32,
@@ -59,44 +67,18 @@ pub(crate) struct VerifyArgs {
     store: StoreOptions,
 }
 
-row! {
-    struct FileRow(finding: &Finding<'_>) {
-        path: String = finding.path().display().to_string(),
-        state: &'static str = finding.state_name(),
-        /// Whether it is intact, and has enough copies.
-        safe: bool = finding.is_safe(),
-        bytes: Option<u64> = finding.content().map(|(bytes, _)| bytes),
-        sha256: Option<String> = finding.content().map(|(_, sha256)| sha256.to_string()),
-        /// Those in the library, and in as many backups as were needed.
-        copies: u32 = finding.counted.copies(),
-        /// The backups that it was read from.
-        backups: Vec<String> = finding.counted.backups().map(|backup| backup.name.clone()).collect(),
-        /// The id of the video or the pack that has its bytes.
-        stored_in: Option<String> = finding.check().and_then(|check| non_empty(&check.holder)),
-        note: Option<String> = finding.note(),
-        /// The account that holds it, if that is not yours.
-        owner: Option<String> = finding.check().and_then(|check| non_empty(&check.owner)),
-    }
-}
-
-static FILES: Schema = Schema {
-    id: "path",
-    keys: keys::<FileRow>,
-    columns: &[
-        Column::text("path", "PATH").elastic(),
-        Column::text("state", "STATE").essential(),
-        Column::text("copies", "COPIES"),
-        Column::bytes("bytes", "SIZE"),
-        Column::text("sha256", "SHA256").wide(),
-    ],
-};
-
 /// Runs `vsctl verify`.
 pub(crate) async fn run(args: VerifyArgs, app: &App) -> anyhow::Result<Exit> {
     FILES.check(&app.style)?;
 
-    let VerifyArgs { paths, copies, key_file, store } = args;
+    let VerifyArgs { paths, folder, accept_gaps, copies, key_file, store } = args;
     let options = CountOptions { copies_needed: copies, store, key_file };
+    match folder {
+        Some(folder) if accept_gaps => return stored::accept_gaps(folder, app).await,
+        Some(folder) => return Box::pin(stored::run(&folder, &options, app)).await,
+        None => {}
+    }
+
     let (files, litter) = match examine(&paths, &options, app).await {
         Ok(examined) => examined,
         Err(failure) => {
@@ -109,7 +91,7 @@ pub(crate) async fn run(args: VerifyArgs, app: &App) -> anyhow::Result<Exit> {
     };
 
     let verdict = Verdict::new(&files, copies);
-    print(&verdict, &litter, app)?;
+    print(&verdict, Vec::from_iter(litter_note(&litter)), &verdict.summary(), app)?;
     Ok(verdict.exit())
 }
 
@@ -120,34 +102,13 @@ async fn examine(
     app: &App,
 ) -> Result<(Vec<CountedFile>, Vec<PathBuf>), Failure> {
     let LocalTree { files, litter, unlisted } = LocalTree::of(paths)?;
-    let mut files = Box::pin(count_copies(files, options, app)).await?;
+    let mut files = Box::pin(count_copies(Subjects::Local(files), options, app)).await?;
 
     for (path, error) in unlisted {
         let file = VerifiedFile { path, outcome: Outcome::Unreadable(error) };
         files.push(CountedFile { file, answers: Vec::new() });
     }
     Ok((files, litter))
-}
-
-fn print(verdict: &Verdict<'_>, litter: &[PathBuf], app: &App) -> anyhow::Result<()> {
-    if app.style.is_plain() {
-        let lines = verdict.findings().filter_map(|finding| finding.line());
-        output::write(&lines.map(|line| sanitize(&line) + "\n").collect::<String>())?;
-    } else {
-        let rows = Vec::from_iter(verdict.findings().map(|finding| FileRow::new(&finding)));
-        output::list(&app.style, &FILES, &rows, None)?;
-    }
-
-    for line in litter_note(litter).into_iter().chain(advice::lines(verdict)) {
-        app.ui.message(&sanitize(&line));
-    }
-
-    let summary = sanitize(&verdict.summary());
-    if app.style.is_plain() {
-        return output::write_sentences(&app.style, &format!("{summary}\n"));
-    }
-    app.ui.message(&summary);
-    Ok(())
 }
 
 fn litter_note(litter: &[PathBuf]) -> Option<String> {

@@ -117,6 +117,15 @@ impl<'a> Verdict<'a> {
 
     /// Returns the last line: the answer, its reason, and what the intact files survive.
     pub(super) fn summary(&self) -> String {
+        if self.exit() == Exit::Ok {
+            format!("Safe to erase: {}", self.intact_text())
+        } else {
+            format!("Do not erase: {}; {}", self.reasons().join(", "), self.intact_text())
+        }
+    }
+
+    /// Returns a text such as `12 of 12 files are intact, on 2 disks`.
+    pub(super) fn intact_text(&self) -> String {
         let intact = self.intact().count();
         let verb = if self.files.len() == 1 { "is" } else { "are" };
         let mut text = format!("{intact} of {} {verb} intact", counted(self.files.len(), "file"));
@@ -128,16 +137,11 @@ impl<'a> Verdict<'a> {
                 self.owners_text()
             );
         }
-
-        if self.exit() == Exit::Ok {
-            format!("Safe to erase: {text}")
-        } else {
-            format!("Do not erase: {}; {text}", self.reasons().join(", "))
-        }
+        text
     }
 
     /// Counts the files that are not safe by their state, as in `2 files are missing`.
-    fn reasons(&self) -> Vec<String> {
+    pub(super) fn reasons(&self) -> Vec<String> {
         let mut counts = BTreeMap::<&str, usize>::new();
         for finding in self.findings().filter(|it| it.state() != Some(FileState::Intact)) {
             *counts.entry(finding.state_name()).or_default() += 1;

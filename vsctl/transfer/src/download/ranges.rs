@@ -47,6 +47,18 @@ impl RangeWriter {
         dest: &Path,
         modified_ms: u64,
     ) -> Result<(), Failure> {
+        let mut file = create_beside(dest)?;
+        self.copy(extent, &mut file, dest).await?;
+        publish(file, dest, modified_ms)
+    }
+
+    /// Writes a range, and fails afterwards if it does not have its hash. `dest` names the sink in a failure.
+    pub(super) async fn copy(
+        &mut self,
+        extent: Extent,
+        sink: &mut (dyn Write + Send),
+        dest: &Path,
+    ) -> Result<(), Failure> {
         let range = extent.range();
         let last = self.last.clone();
         let fetch = |listed: &ListedChunk| match &last {
@@ -57,7 +69,6 @@ impl RangeWriter {
                 .right_future(),
         };
 
-        let mut file = create_beside(dest)?;
         let mut hasher = Hasher::default();
         let wanted = &self.list.chunks()[self.list.covering(&range)];
         let mut fetched = stream::iter(wanted).map(fetch).buffered(FETCHES);
@@ -66,7 +77,7 @@ impl RangeWriter {
             let Some(bytes) = fetched.try_next().await? else { break };
             let part = bytes.get(listed.overlap(&range)).unwrap_or_default();
             hasher.update(part);
-            file.write_all(part).map_err(|error| file_error(dest, "write", &error))?;
+            sink.write_all(part).map_err(|error| file_error(dest, "write", &error))?;
             self.last = Some((listed.bytes.start, bytes));
         }
 
@@ -76,6 +87,6 @@ impl RangeWriter {
                 "the library has other bytes than were uploaded",
             ));
         }
-        publish(file, dest, modified_ms)
+        sink.flush().map_err(|error| file_error(dest, "write", &error))
     }
 }

@@ -1,12 +1,8 @@
-//! Writes a folder of the library as it was uploaded.
-//!
-//! Invariants:
-//! - Nothing is written outside the destination, even through a link in it.
-//! - No file is replaced.
+//! Lists the uploaded files of a library, and fetches them.
 
 use std::{
     fs::File,
-    path::{Path, PathBuf},
+    path::Path,
     sync::Arc,
     time::{Duration, UNIX_EPOCH},
 };
@@ -14,14 +10,11 @@ use std::{
 use futures::TryStreamExt;
 use vs_client::{cli::failure_from_chain, read::reader::VideoReader};
 use vs_core::{
-    error::{ErrorCode, Failure},
+    error::Failure,
     manifest::{ORIGINAL_TRACK, Track},
 };
-use vs_export::{
-    checksum::has_content,
-    written_files::{create_folder, sync_present},
-};
-use vs_library::kept::{Extent, path::KeptPath};
+use vs_export::tree_folder::MissingFile;
+use vs_library::{file_names::NAME_BYTES_MAX, kept::Extent};
 use vs_wire::{failure_from_status, v1};
 use vsctl_base::{context::Context, text::short_id};
 
@@ -34,31 +27,33 @@ use super::{
 /// A whole original of this size shows its progress, and can be resumed.
 const LARGE_BYTES: u64 = 16 << 20;
 
-/// Lists the files below a folder. Those of one video or pack follow each other.
-pub async fn list_files(folder: &str, context: &Context) -> Result<v1::StoredFiles, Failure> {
+/// Lists the files below a folder, or with `words` those whose names have them. Those of one video or pack follow each other.
+pub async fn list_files(
+    folder: &str,
+    words: &[String],
+    context: &Context,
+) -> Result<v1::StoredFiles, Failure> {
     let client = context.node_client().await?;
-    let request = v1::ListFilesRequest { folder: folder.to_owned() };
+    let request = v1::ListFilesRequest { folder: folder.to_owned(), words: words.to_vec() };
     let mut pages = context.call_node("ListFiles", client.files().list_files(request)).await?;
 
-    let mut all = v1::StoredFiles::default();
+    let mut all = v1::StoredFiles { folder: folder.to_owned(), ..Default::default() };
     while let Some(page) = pages.try_next().await.map_err(|status| failure_from_status(&status))? {
+        if page.gaps.is_some() {
+            all.gaps = page.gaps;
+            all.folder = page.folder;
+        }
         all.files.extend(page.files);
+        all.others.extend(page.others);
+        all.left_out.extend(page.left_out);
         all.without_original.extend(page.without_original);
     }
     Ok(all)
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Arrival {
-    Written,
-    /// The destination had it already.
-    Present,
-}
-
-/// Writes files below one local folder.
+/// Fetches files from the originals of their videos and packs.
 #[derive(Debug)]
-pub struct TreeWriter<'a> {
-    root: &'a Path,
+pub struct FileFetcher<'a> {
     verification: Verification,
     context: &'a Context,
     /// The video or the pack that was read last.
@@ -73,94 +68,54 @@ struct OpenHolder {
     ranges: RangeWriter,
 }
 
-impl<'a> TreeWriter<'a> {
-    pub fn new(root: &'a Path, verification: Verification, context: &'a Context) -> Self {
-        Self { root, verification, context, holder: None }
+impl<'a> FileFetcher<'a> {
+    pub fn new(verification: Verification, context: &'a Context) -> Self {
+        Self { verification, context, holder: None }
     }
 
-    pub fn destination(&self, file: &v1::StoredFile) -> PathBuf {
-        self.root.join(KeptPath::new(&file.path).to_local())
+    /// Writes a file from the holder with this id.
+    pub async fn fetch(&mut self, holder: &str, file: MissingFile) -> Result<(), Failure> {
+        Box::pin(self.write_new(holder, file.extent, &file.path, file.modified_ms)).await?;
+        file.finish()
     }
 
-    /// Writes a file or an empty folder. A dry run only tells whether it would.
-    pub async fn write(&mut self, file: &v1::StoredFile) -> Result<Arrival, Failure> {
-        let dest = self.destination(file);
-        self.check_no_link_above(&dest)?;
-
-        let extent = file.extent.as_ref().map(Extent::from);
-        if dest.symlink_metadata().is_ok() {
-            return self.check_present(&dest, extent).await;
-        }
-        if self.context.dry_run {
-            return Ok(Arrival::Written);
-        }
-
-        match extent {
-            Some(extent) => Box::pin(self.write_new(file, extent, &dest)).await?,
-            None => create_folder(&dest)?,
-        }
-        Ok(Arrival::Written)
+    pub async fn to_stdout(&mut self, holder: &str, extent: Extent) -> Result<(), Failure> {
+        let ranges = &mut self.open(holder).await?.ranges;
+        ranges.copy(extent, &mut std::io::stdout(), Path::new("standard output")).await
     }
 
-    fn check_no_link_above(&self, dest: &Path) -> Result<(), Failure> {
-        let mut folders = dest.ancestors().skip(1).take_while(|folder| *folder != self.root);
-
-        match folders.find(|folder| folder.is_symlink()) {
-            Some(link) => Err(Failure::new(
-                ErrorCode::Conflict,
-                format!("{} is a symbolic link", link.display()),
-            )
-            .hint("download into an empty folder")),
-            None => Ok(()),
-        }
-    }
-
-    async fn check_present(&self, dest: &Path, extent: Option<Extent>) -> Result<Arrival, Failure> {
-        let is_equal = match extent {
-            Some(extent) => has_content(dest, extent.bytes, extent.sha256).await,
-            None => dest.is_dir(),
+    async fn open(&mut self, id: &str) -> Result<&mut OpenHolder, Failure> {
+        let holder = match self.holder.take() {
+            Some(holder) if holder.id == id => holder,
+            _ => OpenHolder::open(id, self.context).await?,
         };
-        if !is_equal {
-            return Err(Failure::new(
-                ErrorCode::Conflict,
-                "it exists with other content, and was not overwritten",
-            )
-            .hint("move it away, or download into an empty folder"));
-        }
-
-        if !self.context.dry_run {
-            sync_present(dest)?;
-        }
-        Ok(Arrival::Present)
+        Ok(self.holder.insert(holder))
     }
 
     async fn write_new(
         &mut self,
-        file: &v1::StoredFile,
+        holder: &str,
         extent: Extent,
         dest: &Path,
+        modified_ms: u64,
     ) -> Result<(), Failure> {
-        create_folder(dest.parent().unwrap_or(self.root))?;
+        let Self { verification, context, .. } = *self;
+        let holder = self.open(holder).await?;
 
-        let holder = match self.holder.take() {
-            Some(holder) if holder.id == file.holder => holder,
-            _ => OpenHolder::open(&file.holder, self.context).await?,
-        };
-        let holder = self.holder.insert(holder);
-
-        if extent.sha256 != holder.original.sha256 || extent.bytes < LARGE_BYTES {
-            return holder.ranges.write(extent, dest, file.modified_at_ms).await;
+        // A long name leaves no room for the suffix of a resumable file.
+        let has_long_name = dest.file_name().is_some_and(|name| name.len() > NAME_BYTES_MAX);
+        if extent.sha256 != holder.original.sha256 || extent.bytes < LARGE_BYTES || has_long_name {
+            return holder.ranges.write(extent, dest, modified_ms).await;
         }
 
         let part_suffix = &format!(".{}.part", short_id(&holder.id));
-        let mode =
-            WriteMode { part_suffix, resume: true, force: false, verification: self.verification };
+        let mode = WriteMode { part_suffix, resume: true, force: false, verification };
         let source = Source::Stored(holder.original.clone());
-        let written = source.to_file(&holder.reader, dest, mode, self.context).await;
+        let written = source.to_file(&holder.reader, dest, mode, context).await;
         written.map_err(|error| failure_from_chain(error.chain()))?;
 
         // Some network shares refuse to set the time, which is no reason to fail.
-        let modified = UNIX_EPOCH + Duration::from_millis(file.modified_at_ms);
+        let modified = UNIX_EPOCH + Duration::from_millis(modified_ms);
         let _ = File::open(dest).and_then(|written| written.set_modified(modified));
         Ok(())
     }

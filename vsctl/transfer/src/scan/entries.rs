@@ -1,7 +1,7 @@
 //! Lists one folder, and keeps a walk from reading anything twice.
 
 use std::{
-    collections::HashSet,
+    collections::{HashMap, HashSet},
     fs, io,
     path::{Path, PathBuf},
 };
@@ -59,14 +59,35 @@ pub(crate) fn entries(folder: &Path) -> Entries {
     entries
 }
 
+/// What a walk has found so far.
+#[derive(Debug, Default)]
+pub(crate) struct Visited {
+    targets: HashSet<PathBuf>,
+    canonical: HashMap<PathBuf, PathBuf>,
+}
+
+impl Visited {
+    /// Resolving a path reads each of its folders, so an entry that is no link continues the resolved path of its folder.
+    fn resolve(&mut self, path: &Path) -> io::Result<PathBuf> {
+        let in_folder =
+            path.parent().and_then(|folder| self.canonical.get(folder)).zip(path.file_name());
+        let target = match in_folder {
+            Some((folder, name)) if !path.is_symlink() => folder.join(name),
+            _ => path.canonicalize()?,
+        };
+        self.canonical.insert(path.to_owned(), target.clone());
+        Ok(target)
+    }
+}
+
 /// Why a file, a folder or a link is not read. Otherwise it is noted as `visited`. A link must not
 /// lead to a folder that contains `root`.
 pub(crate) fn reason_to_skip(
     path: &Path,
     root: Option<&Path>,
-    visited: &mut HashSet<PathBuf>,
+    visited: &mut Visited,
 ) -> Option<String> {
-    let target = match path.canonicalize() {
+    let target = match visited.resolve(path) {
         Ok(target) => target,
         Err(error) if path.is_symlink() => {
             return Some(format!("cannot follow the symlink: {error}"));
@@ -78,7 +99,7 @@ pub(crate) fn reason_to_skip(
     let root = root.and_then(|root| root.canonicalize().ok());
     if root.is_some_and(|root| root.starts_with(&target)) {
         Some("the symlink points to the folder being uploaded or one of its parents".to_owned())
-    } else if !visited.insert(target) {
+    } else if !visited.targets.insert(target) {
         Some("it was already found under another name".to_owned())
     } else {
         None

@@ -24,7 +24,7 @@ use super::{
         bluray,
         dvd::{self, Dvd},
     },
-    entries::{Entries, entries, reason_to_skip},
+    entries::{Entries, Visited, entries, reason_to_skip},
     inventory::{Inventory, KeepPlan, Selection},
     list::read_list,
     litter::is_litter_folder,
@@ -214,7 +214,7 @@ impl Scan<'_> {
         let has_clips = |below: &&str| !bluray::clips(&folder.join(below)).is_empty();
 
         if !matches!(Dvd::open(folder), Ok(None)) {
-            self.add_listed(folder, folder, Scope::Disc, &mut HashSet::new());
+            self.add_listed(folder, folder, Scope::Disc, &mut Visited::default());
         } else if let Some(stream) = ["STREAM", "BDMV/STREAM"].into_iter().find(has_clips) {
             self.add_folders(folder, folder.join(stream).parent().unwrap_or(folder), Scope::Disc);
         } else {
@@ -270,7 +270,7 @@ impl Scan<'_> {
 
     /// Adds the files of a folder and its subfolders. Each folder is read once, however many links lead to it.
     fn add_folders(&mut self, root: &Path, first: &Path, scope: Scope) {
-        let mut visited = HashSet::new();
+        let mut visited = Visited::default();
         let mut folders = vec![first.to_owned()];
         let mut links = VecDeque::new();
 
@@ -303,7 +303,7 @@ impl Scan<'_> {
         root: &Path,
         folder: &Path,
         scope: Scope,
-        visited: &mut HashSet<PathBuf>,
+        visited: &mut Visited,
     ) -> Entries {
         let entries = entries(folder);
         if let Some(error) = &entries.error {
@@ -360,7 +360,7 @@ impl Scan<'_> {
     }
 
     /// Adds a file of a folder as a video, or as one of the other files.
-    fn add_found(&mut self, file: &Path, visited: &mut HashSet<PathBuf>) {
+    fn add_found(&mut self, file: &Path, visited: &mut Visited) {
         if self.is_video(file) {
             // With all files, a link to a video is one more name of that.
             let why =

@@ -51,6 +51,15 @@ pub(crate) enum Origin {
     Image(LocalFile),
 }
 
+impl Origin {
+    pub(crate) fn files(&self) -> &[LocalFile] {
+        match self {
+            Self::Whole(file) | Self::Image(file) => std::slice::from_ref(file),
+            Self::Joined(parts) => parts,
+        }
+    }
+}
+
 /// Files and empty folders that belong to the same videos.
 #[derive(Clone, Debug)]
 pub struct PlannedGroup {

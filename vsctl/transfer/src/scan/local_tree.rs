@@ -9,7 +9,7 @@ use std::{
 use vs_core::error::{ErrorCode, Failure};
 
 use super::{
-    entries::{entries, reason_to_skip},
+    entries::{Visited, entries, reason_to_skip},
     litter::{is_litter_file, is_litter_folder},
 };
 
@@ -52,7 +52,7 @@ impl LocalTree {
     }
 
     fn add_folders(&mut self, root: &Path) {
-        let visited = &mut HashSet::new();
+        let visited = &mut Visited::default();
         let mut folders = vec![root.to_owned()];
         let mut links = VecDeque::new();
 

@@ -89,7 +89,7 @@ impl VideoOptions {
         let is_of_film = naming.kind == VideoKind::Film;
 
         let mut options = self.clone();
-        options.put_into_folder(&folder_below(roots, place_of(&extra.main)).unwrap_or_default());
+        options.put_into_folder(&self.subfolder_of(place_of(&extra.main), roots));
         options.title = Some(cut_to_fit(format!("{} - {}", naming.title, extra.label)));
         options.facts.is_title_set = true;
         options.facts.kind = Some(if is_of_film { VideoKind::Extra } else { VideoKind::Clip });
@@ -105,7 +105,7 @@ impl VideoOptions {
     pub fn for_path(&self, path: &Path, roots: &[PathBuf]) -> (Self, Option<String>) {
         let path = place_of(path);
         let mut options = self.clone();
-        let warning = options.put_into_folder(&folder_below(roots, path).unwrap_or_default());
+        let warning = options.put_into_folder(&self.subfolder_of(path, roots));
 
         let file_name = path.file_name().unwrap_or_default().to_string_lossy();
         let absolute = std::path::absolute(path).unwrap_or_default();
@@ -123,6 +123,17 @@ impl VideoOptions {
             options.add_tag(&key, &id);
         }
         (options, warning)
+    }
+
+    /// Returns the folder of the library that the paths of the uploaded files are below.
+    pub fn top_folder(&self) -> FolderPath {
+        if self.folder_tag().is_some() { self.folder() } else { self.base_folder.clone() }
+    }
+
+    /// Returns the folder of a file below the one that the command uploads into.
+    fn subfolder_of(&self, file: &Path, roots: &[PathBuf]) -> String {
+        let below = folder_below(roots, file).unwrap_or_default();
+        file.parent().map_or(below.clone(), |folder| self.paths.with_subfolder(folder, &below))
     }
 
     /// Sets the tag of the folder, unless one was given. Returns a warning if that is not `below`.

@@ -273,6 +273,10 @@ impl ExportedUpload {
         }
         tags.extend(given.tags.iter().map(|tag| (tag.key.clone(), tag.value.clone())));
 
+        let mut facts = VideoFacts { kept: given.facts.kept.clone(), ..VideoFacts::default() }
+            .or(video.facts.known.clone());
+        facts.kept.iter_mut().for_each(|kept| kept.move_under(&given.base_folder));
+
         let options = VideoOptions {
             title: given
                 .title
@@ -286,8 +290,7 @@ impl ExportedUpload {
             }
             .clone(),
             tags: tags.into_iter().map(|(key, value)| v1::Tag { key, value }).collect(),
-            facts: VideoFacts { kept: given.facts.kept.clone(), ..VideoFacts::default() }
-                .or(video.facts.known.clone()),
+            facts,
             private: video.viewers.is_some(),
             keep_unplayable: video.is_unplayable,
             on_duplicate: match given.on_duplicate {
@@ -297,7 +300,12 @@ impl ExportedUpload {
                 _ => OnDuplicate::Leave,
             },
             purpose: Purpose::ReadBack {
-                file: SavedFile { name: video.file_name.clone(), sidecars, more_facts_json },
+                file: SavedFile {
+                    name: video.file_name.clone(),
+                    modified_ms: 0,
+                    sidecars,
+                    more_facts_json,
+                },
                 identity,
                 viewers: viewers.unwrap_or_default(),
             },

@@ -11,7 +11,7 @@ use super::{
     batch_slot::BatchSlot,
     hash_cache::{FileStamp, StampedHash},
     machine::{Origin, Setup},
-    options::VideoOptions,
+    options::{VideoOptions, WaitUntil},
     plan,
     purpose::Purpose,
     resume::{ResumeFile, ResumeKey, ResumeRecord, new_upload, not_resumable_warning, stable_text},
@@ -113,6 +113,12 @@ pub(super) fn options_for_file(
     outcome: &mut UploadOutcome,
 ) -> VideoOptions {
     let (mut options, mut warnings) = transfer.options.for_file(path, &transfer.roots);
+    // A command that does not wait may end before its video can be named.
+    if options.paths.named.contains(path) && transfer.wait != WaitUntil::None {
+        options.path_rule = v1::PathRule::NamedLater;
+    } else if options.paths.beside.contains(path) {
+        options.path_rule = v1::PathRule::Beside;
+    }
     if let Some(hiding) = plan::reason_to_hide(&options) {
         warnings.push(plan::keep_hidden(&mut options, hiding));
     }
@@ -149,8 +155,11 @@ async fn connect(earlier: Option<&ResumeRecord>, context: &Context) -> Result<Cl
 
 fn begin_request(options: &VideoOptions, source: &Source, file_name: &str) -> v1::BeginRequest {
     let mut request = options.begin_request(file_name, source.size().unwrap_or(0));
-    if let Source::File(file) = source {
-        request.file_modified_ms = file.version.modified_ns / 1_000_000;
+    match source {
+        Source::File(_) if request.file_modified_ms > 0 => {}
+        Source::File(file) => request.file_modified_ms = file.version.modified_ns / 1_000_000,
+        // Standard input has no name, so two uploads from it are no versions of one file.
+        _ => request.set_path_rule(v1::PathRule::Beside),
     }
     request
 }
@@ -235,6 +244,8 @@ fn open_resume_file(
     // All options are part of the key, because another title is another upload.
     let mut request = transfer.options.begin_request("", 0);
     request.same_as.clear();
+    request.file_modified_ms = 0;
+    request.set_path_rule(v1::PathRule::Replace);
     let options = stable_text(&request) + transfer.options.base_folder.as_str();
 
     let key = ResumeKey {

@@ -1,7 +1,7 @@
 //! Keeps what a folder has beside the bytes of its videos: their paths, their companions, and its other files.
 //!
 //! Invariants:
-//! - Only files that are missing from the library are sent, and none replaces another.
+//! - Only files that are missing from the library are sent. One that takes the path of another leaves that as an earlier version.
 //! - A file that cannot be read fails alone. Its pack is stored without it.
 
 use std::{
@@ -24,7 +24,7 @@ use vs_library::{
     },
     naming::stem_of,
 };
-use vs_wire::v1::{self, FilePlan, FileState};
+use vs_wire::v1::{self, FileState};
 use vsctl_base::{context::Context, ui::ProgressReporter};
 
 use super::{
@@ -62,14 +62,33 @@ impl Recipient {
     }
 }
 
+/// What the library has under the path of a file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Plan {
+    New,
+    Kept,
+    /// It has other bytes, which become an earlier version.
+    Replaces,
+    /// It has other bytes, which keep the path.
+    IsNumbered,
+}
+
+impl Plan {
+    fn is_changed(self) -> bool {
+        matches!(self, Self::Replaces | Self::IsNumbered)
+    }
+}
+
 /// What has become of the files, or in a dry run what would.
 #[derive(Debug, Default)]
 pub struct KeepReport {
     pub added: BTreeSet<PathBuf>,
     /// The library had these already.
     pub known: BTreeSet<PathBuf>,
-    /// Those among the added ones whose paths have other bytes in the library.
-    pub changed: BTreeSet<PathBuf>,
+    /// The paths in the library that had other bytes, which are earlier versions now.
+    pub replaced: BTreeSet<KeptPath>,
+    /// The same before the cluster has command version 27, when the new file is numbered instead.
+    pub numbered: BTreeSet<KeptPath>,
     /// These were not kept, because their videos have failed, are in the trash or are gone.
     pub orphaned: BTreeSet<PathBuf>,
     pub failures: Vec<Failure>,
@@ -89,21 +108,24 @@ impl KeepReport {
     fn merge(&mut self, other: Self) {
         self.added.extend(other.added);
         self.known.extend(other.known);
-        self.changed.extend(other.changed);
+        self.replaced.extend(other.replaced);
+        self.numbered.extend(other.numbered);
         self.orphaned.extend(other.orphaned);
         self.failures.extend(other.failures);
     }
 
     /// Counts files that were stored, or were there. Empty folders are not counted.
-    fn count(&mut self, file: &PackedFile, plan: FilePlan) {
+    fn count(&mut self, file: &PackedFile, plan: Plan) {
         if file.entry.kind == EntryKind::EmptyFolder {
             return;
         }
 
-        if plan == FilePlan::Changed {
-            self.changed.insert(file.local.clone());
+        match plan {
+            Plan::Replaces => _ = self.replaced.insert(file.entry.path.clone()),
+            Plan::IsNumbered => _ = self.numbered.insert(file.entry.path.clone()),
+            Plan::New | Plan::Kept => {}
         }
-        let counted = if plan == FilePlan::Kept { &mut self.known } else { &mut self.added };
+        let counted = if plan == Plan::Kept { &mut self.known } else { &mut self.added };
         counted.insert(file.local.clone());
     }
 }
@@ -116,7 +138,7 @@ impl Keeper<'_> {
             |failure: &Failure| failure.code.is_retryable() || failure.code == ErrorCode::NoSpace;
 
         if !self.context.dry_run {
-            report.failures.extend(self.name_videos(&plan.videos).await);
+            report = self.name_videos(&plan.videos).await;
         }
 
         let groups = stream::iter(&plan.groups).map(|group| Box::pin(self.keep_group(group)));
@@ -131,10 +153,10 @@ impl Keeper<'_> {
         report
     }
 
-    /// Notes the paths of videos, and returns what has failed.
-    async fn name_videos(&self, videos: &[PlannedVideo]) -> Vec<Failure> {
+    /// Notes the paths of videos.
+    async fn name_videos(&self, videos: &[PlannedVideo]) -> KeepReport {
         let mut names = Vec::new();
-        let mut failures = Vec::new();
+        let mut report = KeepReport::default();
 
         for video in videos {
             let Some(Recipient::Video(id)) = self.recipients.get(&video.input) else { continue };
@@ -143,28 +165,29 @@ impl Keeper<'_> {
 
             match self.files_of(&video.origin).await {
                 Ok(files) => names.extend(files.into_iter().map(name)),
-                Err(failure) => failures.push(failure),
+                Err(failure) => report.failures.push(failure),
             }
         }
 
         for page in names.chunks(FILES_MAX) {
             let request = v1::NameFilesRequest { names: page.to_vec() };
-            if let Err(failure) = self.context.query(request, rpc!(files.name_files)).await {
-                failures.push(failure);
-                break;
+            match self.context.query(request, rpc!(files.name_files)).await {
+                Ok(named) => {
+                    report.replaced.extend(named.replaced.iter().map(|path| KeptPath::new(path)))
+                }
+                Err(failure) => {
+                    report.failures.push(failure);
+                    break;
+                }
             }
         }
-        failures
+        report
     }
 
     async fn files_of(&self, origin: &Origin) -> Result<Vec<KeptFile>, Failure> {
         let describe = |file: &LocalFile, content| {
             let metadata = file.path.metadata().map_err(|error| unreadable(&file.path, &error))?;
-            Ok::<_, Failure>(KeptFile {
-                path: self.path_of(file),
-                modified_ms: modified_ms(&metadata),
-                content,
-            })
+            Ok::<_, Failure>(KeptFile::new(self.path_of(file), modified_ms(&metadata), content))
         };
 
         let parts = match origin {
@@ -207,7 +230,7 @@ impl Keeper<'_> {
 
         // In a dry run, its videos are yet to be uploaded.
         if is_orphaned {
-            files.iter().for_each(|file| report.count(file, FilePlan::New));
+            files.iter().for_each(|file| report.count(file, Plan::New));
             return report;
         }
 
@@ -252,7 +275,7 @@ impl Keeper<'_> {
     ) -> Result<(), Failure> {
         let mut missing = Vec::new();
         for (file, plan) in self.plan(files, pack, report).await? {
-            if plan == FilePlan::Kept || self.context.dry_run {
+            if plan == Plan::Kept || self.context.dry_run {
                 report.count(&file, plan);
             } else {
                 missing.push((file, plan));
@@ -291,7 +314,7 @@ impl Keeper<'_> {
         files: &[PackedFile],
         pack: &Pack,
         report: &mut KeepReport,
-    ) -> Result<Vec<(PackedFile, FilePlan)>, Failure> {
+    ) -> Result<Vec<(PackedFile, Plan)>, Failure> {
         let by_path = Vec::from_iter(files.iter().map(|file| to_wire(file, UNREAD)));
         let mut plans = self.ask(by_path, pack).await?;
 
@@ -299,7 +322,7 @@ impl Keeper<'_> {
         let mut by_content = Vec::new();
         for (file, plan) in files.iter().zip(&plans) {
             let mut sha256 = UNREAD;
-            if *plan == FilePlan::Changed && file.entry.kind != EntryKind::EmptyFolder {
+            if plan.is_changed() && file.entry.kind != EntryKind::EmptyFolder {
                 match hash_file(&file.local).await {
                     Ok((_, hash)) => sha256 = hash,
                     Err(failure) => {
@@ -312,7 +335,7 @@ impl Keeper<'_> {
             by_content.push(to_wire(file, sha256));
         }
 
-        if plans.contains(&FilePlan::Changed) {
+        if plans.iter().any(|plan| plan.is_changed()) {
             plans = self.ask(by_content.clone(), pack).await?;
         }
         if self.transfer.verifies_duplicates && !self.context.dry_run {
@@ -325,12 +348,12 @@ impl Keeper<'_> {
     async fn forget_damaged(
         &self,
         files: Vec<v1::LocalFile>,
-        plans: &mut [FilePlan],
+        plans: &mut [Plan],
     ) -> Result<(), Failure> {
         let kept = files
             .into_iter()
             .zip(plans)
-            .filter(|(file, plan)| **plan == FilePlan::Kept && !file.sha256.is_empty());
+            .filter(|(file, plan)| **plan == Plan::Kept && !file.sha256.is_empty());
         let (files, mut plans): (Vec<_>, Vec<_>) = kept.unzip();
 
         let mut checks =
@@ -339,32 +362,32 @@ impl Keeper<'_> {
             if let Some(plan) = plans.get_mut(check.index as usize)
                 && check.state() != FileState::Intact
             {
-                **plan = FilePlan::New;
+                **plan = Plan::New;
             }
         }
         Ok(())
     }
 
     /// A file without an answer counts as new.
-    async fn ask(&self, files: Vec<v1::LocalFile>, pack: &Pack) -> Result<Vec<FilePlan>, Failure> {
+    async fn ask(&self, files: Vec<v1::LocalFile>, pack: &Pack) -> Result<Vec<Plan>, Failure> {
         let count = files.len();
         let videos = pack.videos.iter().map(VideoId::to_string).collect();
         let request = v1::PlanFilesRequest { videos, files };
 
-        let mut plans =
-            Vec::from_iter(self.context.query(request, rpc!(files.plan_files)).await?.plans());
-        plans.resize(count, FilePlan::New);
+        let answer = self.context.query(request, rpc!(files.plan_files)).await?;
+        let mut plans = Vec::from_iter(answer.plans().map(|plan| match plan {
+            v1::FilePlan::New => Plan::New,
+            v1::FilePlan::Kept => Plan::Kept,
+            v1::FilePlan::Changed if answer.replaces => Plan::Replaces,
+            v1::FilePlan::Changed => Plan::IsNumbered,
+        }));
+        plans.resize(count, Plan::New);
         Ok(plans)
     }
 
     fn path_of(&self, file: &LocalFile) -> KeptPath {
         let options = &self.transfer.options;
-        let top = if options.folder_tag().is_some() {
-            options.folder()
-        } else {
-            options.base_folder.clone()
-        };
-        file.below.under(&top)
+        options.paths.path_of(file).under(&options.top_folder())
     }
 }
 
@@ -385,7 +408,7 @@ fn with_unique_paths(files: Vec<PackedFile>) -> Vec<Vec<PackedFile>> {
 /// Removes the file that has failed a pack, and the unreadable files after it. Those are read here first, because
 /// otherwise a worn card would have the whole pack sent again for each of them.
 async fn remove_unreadable(
-    files: &mut Vec<(PackedFile, FilePlan)>,
+    files: &mut Vec<(PackedFile, Plan)>,
     failed: FailedFile,
     report: &mut KeepReport,
 ) {
@@ -412,6 +435,7 @@ fn to_wire(file: &PackedFile, sha256: Hash) -> v1::LocalFile {
     v1::LocalFile {
         path: file.entry.path.as_str().to_owned(),
         sha256: if is_folder { Vec::new() } else { sha256.0.to_vec() },
+        holder: String::new(),
     }
 }
 

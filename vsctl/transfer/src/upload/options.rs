@@ -1,6 +1,6 @@
 //! Options of an upload, checked before anything is sent.
 
-use std::{fmt, str::FromStr};
+use std::{fmt, str::FromStr, sync::Arc};
 
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -10,7 +10,7 @@ use vs_core::{
 use vs_library::{folder::FolderPath, naming::VideoFacts};
 use vs_wire::v1;
 
-use super::purpose::Purpose;
+use super::{paths::PlannedPaths, purpose::Purpose};
 use crate::scan::sidecars::takeout::Hiding;
 
 /// What to do if the library has the same bytes already.
@@ -111,6 +111,8 @@ pub struct VideoOptions {
     pub private: bool,
     /// `--folder`. The subfolder of each file is below it.
     pub base_folder: FolderPath,
+    pub paths: Arc<PlannedPaths>,
+    pub path_rule: v1::PathRule,
     pub facts: VideoFacts,
     /// Whether a file beside the video says that the uploader has watched it.
     pub is_watched: bool,
@@ -137,6 +139,8 @@ impl Default for VideoOptions {
             private: false,
             purpose: Purpose::New,
             base_folder: FolderPath::default(),
+            paths: Arc::default(),
+            path_rule: v1::PathRule::Replace,
             facts: VideoFacts::default(),
             is_watched: false,
             is_favourite: false,
@@ -205,6 +209,7 @@ impl VideoOptions {
             restore_trashed: self.restores_trashed,
             redundancy: self.redundancy.to_string(),
             on_duplicate: v1::OnDuplicate::from(self.on_duplicate).into(),
+            path_rule: self.path_rule.into(),
             ..v1::BeginRequest::default()
         };
         self.purpose.apply_to(&mut request);

@@ -103,7 +103,7 @@ fn entry_of(path: KeptPath, metadata: &Metadata) -> Entry {
 }
 
 /// A date before 1970 becomes its first moment.
-pub(super) fn modified_ms(metadata: &Metadata) -> u64 {
+pub fn modified_ms(metadata: &Metadata) -> u64 {
     let since_epoch =
         metadata.modified().ok().and_then(|time| time.duration_since(UNIX_EPOCH).ok());
     since_epoch.map_or(0, millis)

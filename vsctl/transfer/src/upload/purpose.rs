@@ -37,6 +37,8 @@ pub enum Purpose {
 pub struct SavedFile {
     /// The original file name, which is empty for the recording of a stream.
     pub name: String,
+    /// The date that the file was uploaded with, in wall time. If it is 0, the date of the copy counts.
+    pub modified_ms: u64,
     pub sidecars: Vec<v1::Sidecar>,
     /// The facts that only a later release knows.
     pub more_facts_json: String,
@@ -75,6 +77,8 @@ impl Purpose {
         if let Some(file) = self.saved_file() {
             request.file_name.clone_from(&file.name);
             request.more_facts_json.clone_from(&file.more_facts_json);
+            request.file_modified_ms = file.modified_ms;
+            request.set_path_rule(v1::PathRule::Beside);
         }
 
         match self {

@@ -197,7 +197,7 @@ pub fn new_upload() -> UploadId {
 /// Any other form would make an upload start over that was interrupted before an upgrade. That is why it stays `Debug` text,
 /// and why the empty fields that earlier builds did not have are cut out.
 pub(crate) fn stable_text(request: &v1::BeginRequest) -> String {
-    const LATER_FIELDS: [&str; 15] = [
+    const LATER_FIELDS: [&str; 16] = [
         r#", tus_metadata: """#,
         r#", private: false, owner: "", video: """#,
         r#", repairs: "", viewers: []"#,
@@ -213,6 +213,7 @@ pub(crate) fn stable_text(request: &v1::BeginRequest) -> String {
         r#", cut_from: """#,
         ", kept: None",
         ", only_if_known: false",
+        ", path_rule: Replace",
     ];
     LATER_FIELDS.iter().fold(format!("{request:?}"), |text, field| text.replace(field, ""))
 }

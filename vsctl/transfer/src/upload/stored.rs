@@ -50,7 +50,11 @@ async fn find_page(
 
         if let Some(sha256) = hash_with_progress(source, &name, &reporter.task(&name)).await? {
             positions.push(at);
-            files.push(v1::LocalFile { path: name, sha256: sha256.0.to_vec() });
+            files.push(v1::LocalFile {
+                path: name,
+                sha256: sha256.0.to_vec(),
+                holder: String::new(),
+            });
         }
     }
 

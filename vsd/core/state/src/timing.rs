@@ -66,6 +66,8 @@ pub struct Timing {
     pub heartbeat_call: Duration,
     /// How long after a purge its words are erased. Sinks get its events meanwhile, and later purges share the work.
     pub erasure_delay: Duration,
+    /// How often a node looks for files that are due to leave the trash.
+    pub file_upkeep: Duration,
 }
 
 impl Timing {
@@ -95,6 +97,7 @@ impl Timing {
         problem_check: Duration::from_secs(30),
         heartbeat_call: Duration::from_secs(300),
         erasure_delay: Duration::from_hours(4),
+        file_upkeep: Duration::from_secs(300),
     };
 
     /// `down_after` stays well above the time after which a node is suspect: a busy machine must
@@ -126,5 +129,6 @@ impl Timing {
         heartbeat_call: Duration::from_secs(1),
         // Tests read the events of purges, and the log.
         erasure_delay: Duration::from_hours(4),
+        file_upkeep: Duration::from_secs(3),
     };
 }

@@ -6,18 +6,14 @@ use vs_core::{
     error::{ErrorCode, Failure},
     text::fold,
 };
-use vs_library::folder::FolderPath;
+use vs_library::{folder::FolderPath, kept::path::KeptPath};
 use vsd_base::call::Call;
-use vsd_library::{kept::tree::UploadedFolder, videos::packs::StoredFile};
+use vsd_library::kept::tree::{Uploaded, UploadedFolder};
 
+use super::paths::url_in;
 use crate::state::Gateway;
 
 const NAME: &str = ".as-uploaded";
-
-pub(super) enum Uploaded {
-    Folder(FolderPath),
-    File(StoredFile),
-}
 
 pub(super) struct UploadedTree<'a> {
     pub(super) gateway: &'a Gateway,
@@ -29,18 +25,28 @@ pub(super) fn path_inside(path: &FolderPath) -> Option<FolderPath> {
     FolderPath::of_tag(NAME).way_to(path).map(FolderPath::of_tag)
 }
 
+/// Returns the URL at which a file of this tree is downloaded.
+pub(crate) fn uploaded_file_url(path: &KeptPath) -> String {
+    url_in(&FolderPath::of_tag(NAME).join(path.folder().as_str()), path.name())
+}
+
 pub(super) fn read_only() -> Failure {
     Failure::new(ErrorCode::Denied, format!("{NAME} is read-only"))
 }
 
 impl UploadedTree<'_> {
     pub(super) async fn list(&self, folder: &FolderPath) -> Result<UploadedFolder, Failure> {
-        self.gateway.library().uploaded_folder(&self.call.caller, folder, None).await
+        self.gateway.library().uploaded_folder(&self.call.caller, folder).await
     }
 
     pub(super) async fn find(&self, asked: &FolderPath) -> Result<Option<Uploaded>, Failure> {
-        let mut found = Uploaded::Folder(FolderPath::default());
+        let exact = self.gateway.library().find_uploaded(&self.call.caller, asked).await?;
+        if exact.is_some() || asked.as_str().is_ascii() {
+            return Ok(exact);
+        }
 
+        // macOS decomposes the accents in a path.
+        let mut found = Uploaded::Folder(FolderPath::default());
         for name in asked.names() {
             let Uploaded::Folder(parent) = &found else { return Ok(None) };
             let Some(inner) = self.find_in(parent, name).await? else { return Ok(None) };
@@ -50,17 +56,15 @@ impl UploadedTree<'_> {
     }
 
     async fn find_in(&self, parent: &FolderPath, name: &str) -> Result<Option<Uploaded>, Failure> {
-        let mut listed =
-            self.gateway.library().uploaded_folder(&self.call.caller, parent, Some(name)).await?;
-
-        // macOS decomposes the accents in a path.
-        if listed.folders.is_empty() && listed.files.is_empty() && !name.is_ascii() {
-            listed = self.list(parent).await?;
-            listed.folders.retain(|folder| fold(folder) == fold(name));
-            listed.files.retain(|file| fold(file.path.as_str()) == fold(name));
+        let exact =
+            self.gateway.library().find_uploaded(&self.call.caller, &parent.join(name)).await?;
+        if exact.is_some() || name.is_ascii() {
+            return Ok(exact);
         }
 
-        let folder = listed.folders.first().map(|folder| Uploaded::Folder(parent.join(folder)));
-        Ok(folder.or(listed.files.into_iter().next().map(Uploaded::File)))
+        let UploadedFolder { folders, files } = self.list(parent).await?;
+        let folder = folders.iter().find(|folder| fold(folder) == fold(name));
+        let file = files.into_iter().find(|file| fold(file.path.name()) == fold(name));
+        Ok(folder.map(|folder| Uploaded::Folder(parent.join(folder))).or(file.map(Uploaded::File)))
     }
 }

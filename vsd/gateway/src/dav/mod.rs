@@ -20,7 +20,11 @@ use axum::{
 };
 use maud::{DOCTYPE, html};
 use vs_core::error::{ErrorCode, Failure};
-use vs_library::{files::sent::is_finder_name, folder::FolderPath, kept::Extent};
+use vs_library::{
+    files::sent::is_finder_name,
+    folder::FolderPath,
+    kept::{Extent, tree::TreeFile},
+};
 use vsd_base::{
     call::Call,
     http::{
@@ -32,17 +36,16 @@ use vsd_core_state::{access::routes::Need, meta::table::Scope};
 use vsd_library::videos::download::Download;
 use vsd_library::{
     inbox::names::Inbox,
-    videos::{
-        files::{Directory, LibraryFile},
-        packs::StoredFile,
-    },
+    kept::tree::Uploaded,
+    videos::files::{Directory, LibraryFile},
 };
 
 use crate::{
     original::{send_file, send_kept},
     state::{Gateway, Shared},
 };
-use as_uploaded::{Uploaded, UploadedTree};
+use as_uploaded::UploadedTree;
+pub(crate) use as_uploaded::uploaded_file_url;
 use multistatus::{FileProperties, MultiStatus, http_date};
 use paths::{ROOT, folder_url, missing, path_of, url_in};
 use tree::{Resource, Tree, has_content};
@@ -223,7 +226,7 @@ async fn serve_as_uploaded(
             Ok(index_page(
                 path,
                 listed.folders.iter(),
-                listed.files.iter().map(|file| file.path.as_str()),
+                listed.files.iter().map(|file| file.path.name()),
             ))
         }
         Uploaded::File(file) => {
@@ -254,16 +257,15 @@ async fn list_as_uploaded(
 ) -> Reply {
     let Some(lists_contents) = lists_contents(headers) else { return Ok(infinite_depth()) };
     let mut answer = MultiStatus::new(tree.gateway.admin().started_ms, false);
-    let add_file =
-        |answer: &mut MultiStatus, folder: &FolderPath, name: &str, file: &StoredFile| {
-            if let Some(Extent { bytes, sha256, .. }) = file.extent {
-                answer.add_file(
-                    folder,
-                    name,
-                    FileProperties { bytes, sha256, modified_ms: file.modified_ms },
-                );
-            }
-        };
+    let add_file = |answer: &mut MultiStatus, folder: &FolderPath, name: &str, file: &TreeFile| {
+        if let Some(Extent { bytes, sha256, .. }) = file.extent {
+            answer.add_file(
+                folder,
+                name,
+                FileProperties { bytes, sha256, modified_ms: file.modified_ms },
+            );
+        }
+    };
 
     match found {
         Uploaded::File(file) => add_file(&mut answer, &path.parent(), path.name(), &file),
@@ -275,7 +277,7 @@ async fn list_as_uploaded(
                 listed
                     .files
                     .iter()
-                    .for_each(|file| add_file(&mut answer, path, file.path.as_str(), file));
+                    .for_each(|file| add_file(&mut answer, path, file.path.name(), file));
             }
         }
     }

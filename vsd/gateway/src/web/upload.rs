@@ -141,6 +141,7 @@ fn form(call: &Call, folder: Html) -> Html {
         p #tally role="status" {}
         p #kept role="status" {}
         p #albums aria-live="polite" {}
+        p #cards aria-live="polite" {}
         section #unstored.note hidden aria-labelledby="unstored-count" {
             .heading { h2 #unstored-count aria-live="polite" {} button { "Clear the list" } }
             p { "Keep your own copies of these files. The list stays in this browser until you clear it." }

@@ -1,16 +1,13 @@
-//! Takes single files out of a video's packs: its subtitle files when it is trimmed, or a file that an editor removes.
+//! Takes single files out of packs: the subtitle files of a video that is trimmed, or files that are purged.
 //!
 //! A pack never changes, so the node writes new packs of its files.
 //!
 //! Invariant: a pack is removed only after the packs that replace it are stored.
 
-use std::collections::BTreeSet;
-
 use futures::{StreamExt, stream};
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
-    hash::Hash,
     id::{UploadId, VideoId},
     manifest::TrackKind,
 };
@@ -19,20 +16,22 @@ use vs_library::{
     kept::{
         Content, KeptFile, KeptFiles, Pack,
         archive::{END, Entry, EntryKind},
+        version::Version,
     },
     naming::VideoFacts,
 };
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call};
-use vsd_core_state::meta::{Command, View, table::VideoRecord};
+use vsd_core_state::meta::{
+    Command, FilesCommand, View,
+    table::{VideoAccess, VideoRecord},
+};
 
 use super::{details::redundancy_of, file::unreadable_original, service::Clipper};
-use crate::videos::{change::Change, find::find_own_video, media::Media};
+use crate::videos::media::Media;
 
 /// The most files that one notice names.
 const NAMES_MAX: usize = 10;
-/// How often a removal looks for its file. Only a concurrent removal makes it find the file a second time.
-const REPACK_ROUNDS_MAX: usize = 5;
 
 impl Clipper {
     /// Gives the subtitle files of a video packs of their own, which a trim leaves with the uncut video like its proxies.
@@ -52,8 +51,8 @@ impl Clipper {
             }
 
             let previews = Pack { has_previews: true, ..pack.clone() };
-            self.write_pack(call, video, &record, previews, subtitles).await?;
-            self.write_pack(call, video, &record, pack, others).await?;
+            self.write_pack(call, &record, previews, subtitles).await?;
+            self.write_pack(call, &record, pack, others).await?;
 
             // The old pack goes last, and only if no upload has given it a further video meanwhile.
             let now = self.uploader.meta().read().await?.view().video(record.id)?;
@@ -66,79 +65,39 @@ impl Clipper {
         Ok(())
     }
 
-    /// Removes the kept files with this hash from a video. Each pack with one moves to the trash, from where it can be restored,
-    /// and a new pack keeps its other files.
+    /// Replaces a pack by one without the files that go. A pack in the trash is left alone, since it is purged as a whole.
     #[boxed]
-    pub async fn remove_kept_file(
+    pub(crate) async fn repack_without(
         &self,
         call: &Call,
-        video: &str,
-        sha256: Hash,
+        id: VideoId,
+        goes: &(dyn Fn(&KeptFile) -> bool + Sync),
     ) -> Result<(), Failure> {
         let _turn = self.repacking.lock().await;
-
-        // Another node may repack at the same time, and write a pack that still has this file.
-        for round in 0..REPACK_ROUNDS_MAX {
-            let state = self.uploader.meta().read().await?;
-            let video = find_own_video(&state.view(), &call.caller, video)?;
-            let mut records = live_packs(&state.view(), video.id)?;
-            let known = BTreeSet::from_iter(records.iter().map(|record| record.id));
-
-            records.retain(|record| record.kept_files().iter().any(|file| has_hash(file, sha256)));
-            match (records.is_empty(), round) {
-                (true, 0) => {
-                    return Err(Failure::new(
-                        ErrorCode::NotFound,
-                        "the video no longer has this file",
-                    ));
-                }
-                (true, _) => return Ok(()),
-                (false, _) => {}
-            }
-            for record in &records {
-                self.repack_without(call, &video, record, sha256, &known).await?;
-            }
-        }
-        Err(Failure::new(ErrorCode::Conflict, "the video's files were changed concurrently")
-            .hint("try again"))
-    }
-
-    /// Replaces a pack by one without a file. `known` are the video's packs from before.
-    async fn repack_without(
-        &self,
-        call: &Call,
-        video: &VideoRecord,
-        record: &VideoRecord,
-        sha256: Hash,
-        known: &BTreeSet<VideoId>,
-    ) -> Result<(), Failure> {
-        // The dry run refuses a pack that also belongs to a video which the caller may not edit.
-        self.library
-            .change(&call.repeatable(), &record.id.to_string(), Change::Trash, true)
-            .await?;
-
-        let others = record.kept_files().iter().filter(|file| !has_hash(file, sha256));
-        let pack = record.pack().cloned().unwrap_or_default();
-        let written = self.write_pack(call, video, record, pack, others.cloned().collect()).await?;
-
-        // If another node has replaced the pack meanwhile, the new one here would bring back the file that it has removed.
-        let live = live_packs(&self.uploader.meta().read().await?.view(), video.id)?;
-        let is_of_other_node =
-            |pack: &VideoRecord| Some(pack.id) != written && !known.contains(&pack.id);
-        let outdated = if live.iter().any(|pack| pack.id == record.id) {
-            Some(record.id)
-        } else if live.iter().any(is_of_other_node) {
-            written
-        } else {
-            None
+        let meta = self.uploader.meta();
+        let record = meta.read().await?.view().video(id)?;
+        let Some(record) =
+            record.filter(|it| it.trashed.is_none() && it.kept_files().iter().any(goes))
+        else {
+            return Ok(());
         };
 
-        if let Some(pack) = outdated {
-            self.library
-                .change(&call.repeatable(), &pack.to_string(), Change::Trash, false)
-                .await?;
+        // The new pack is nobody's until it takes over, so it needs no quota. If that fails, it expires like all removed files.
+        let unused = Version { is_replaced: true, is_removed: true, ..Version::default() };
+        let others = record.kept_files().iter().filter(|file| !goes(file));
+        let others =
+            others.map(|file| KeptFile { version: Some(unused), ..file.clone() }).collect();
+        let unowned = VideoRecord { access: VideoAccess::default(), ..record.clone() };
+        let successor = self
+            .write_pack(call, &unowned, record.pack().cloned().unwrap_or_default(), others)
+            .await?;
+
+        let dropped =
+            meta.change_as_node(FilesCommand::PackDrop { pack: id, successor }).await.map(drop);
+        if let (Err(_), Some(pack)) = (&dropped, successor) {
+            let _ = meta.change_as_node(FilesCommand::PackDrop { pack, successor: None }).await;
         }
-        Ok(())
+        dropped.map_err(|failure| failure.hint("try again"))
     }
 
     /// Stores some `files` of the pack `source` as a new pack, with the same owner, folder and redundancy. Returns its id.
@@ -146,10 +105,9 @@ impl Clipper {
     async fn write_pack(
         &self,
         call: &Call,
-        video: &VideoRecord,
         source: &VideoRecord,
         mut pack: Pack,
-        files: Vec<KeptFile>,
+        mut files: Vec<KeptFile>,
     ) -> Result<Option<VideoId>, Failure> {
         if files.is_empty() {
             return Ok(None);
@@ -178,13 +136,10 @@ impl Clipper {
             }
         }
 
-        let described = v1::BeginRequest::of_pack(
-            pack.clone(),
-            Some(&video.naming().title),
-            &Vec::from_iter(&entries),
-        );
-        let origin = source.facts.kept.as_ref().map(|kept| kept.origin.clone()).unwrap_or_default();
-        let kept = KeptFiles { origin, files, pack: Some(pack) };
+        let subject = source.title.rsplit_once(" (").map(|(subject, _)| subject);
+        let described = v1::BeginRequest::of_pack(pack.clone(), subject, &Vec::from_iter(&entries));
+        files.iter_mut().for_each(|file| file.packed_as = None);
+        let kept = KeptFiles { files, pack: Some(pack), ..KeptFiles::default() };
         let request = v1::BeginRequest {
             upload: UploadId::from_random(rand::random()).to_string(),
             tags: Vec::from_iter(
@@ -207,10 +162,6 @@ fn live_packs(view: &View<'_>, video: VideoId) -> Result<Vec<VideoRecord>, Failu
     Ok(packs)
 }
 
-fn has_hash(file: &KeptFile, sha256: Hash) -> bool {
-    matches!(file.content, Content::Part(extent) if extent.sha256 == sha256)
-}
-
 /// Says which kept files a trim takes away, and which stay although they may show what it removes.
 pub(super) fn notices_of_trim(view: &View<'_>, video: VideoId) -> Result<Vec<String>, Failure> {
     let packs = live_packs(view, video)?;
@@ -219,7 +170,7 @@ pub(super) fn notices_of_trim(view: &View<'_>, video: VideoId) -> Result<Vec<Str
     let mut staying = Vec::new();
     for record in &packs {
         let Some(pack) = record.pack() else { continue };
-        for file in record.kept_files() {
+        for file in record.kept_files().iter().filter(|file| !file.is_removed()) {
             let name = file.path.name();
             if is_subtitle_file(file) {
                 leaving.push(name);
@@ -231,6 +182,15 @@ pub(super) fn notices_of_trim(view: &View<'_>, video: VideoId) -> Result<Vec<Str
     }
 
     let mut notices = Vec::new();
+    let uploaded = view.video(video)?.map(|video| video.uploaded_files()).unwrap_or_default();
+    let in_folders = uploaded.iter().filter(|file| file.version.is_some_and(Version::leaves_gap));
+    let paths = Vec::from_iter(in_folders.map(|file| file.path.as_str()));
+    if !paths.is_empty() {
+        notices.push(format!(
+            "uploaded folders are incomplete without the uncut file: {}",
+            listed(&paths)
+        ));
+    }
     if !leaving.is_empty() {
         let names = listed(&leaving);
         notices.push(format!("subtitle files go to the trash with the uncut video: {names}"));

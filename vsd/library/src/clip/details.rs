@@ -83,6 +83,8 @@ impl ClipUpload {
         let state = clipper.uploader.meta().local();
         let view = state.view();
         keep_date(&mut facts, video, asset);
+        // Nobody has uploaded a cut, so it has no path in the tree of uploaded files.
+        facts.kept = Some(Box::default());
         let viewers = viewers_of(&view, video, asked.replace)?;
         let request = v1::BeginRequest {
             upload: asked.upload.clone(),

@@ -36,6 +36,7 @@ pub fn add_routes(
         routes,
         library.clone(),
         FileChecker::new(library.clone(), reader.clone()),
+        clipper.clone(),
     );
     let routes = playlists::add_routes(routes, library.clone());
     let routes = clips::add_routes(routes, clipper.clone());

@@ -127,6 +127,8 @@ impl Inbox {
             file_modified_ms: modified_ms.unwrap_or(0),
             on_duplicate: v1::OnDuplicate::Leave.into(),
             keep_unplayable: is_video,
+            // Phones give one name to different videos, and may send an old one late.
+            path_rule: v1::PathRule::Beside.into(),
             ..v1::BeginRequest::default()
         };
         let mut upload = self.uploader.begin_handle(&self.call, request.clone()).await?;

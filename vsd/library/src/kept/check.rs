@@ -86,7 +86,11 @@ impl FileChecker {
                 let sha256 =
                     sha256.map_err(|error| Failure::new(ErrorCode::Invalid, error.to_string()))?;
 
-                let found = match finder.look_up(sha256, KeptPath::new(&file.path).name())? {
+                let lookup = match file.holder.parse() {
+                    Ok(holder) => finder.look_up_in(holder, sha256)?,
+                    Err(_) => finder.look_up(sha256, KeptPath::new(&file.path).name())?,
+                };
+                let found = match lookup {
                     Lookup::Found(holder, extent) => FoundFile { index, holder, extent },
                     Lookup::Absent(state, note) => {
                         let note = note.to_owned();
@@ -99,7 +103,7 @@ impl FileChecker {
                         continue;
                     }
                 };
-                if found.holder.record.trashed.is_some() {
+                if found.holder.has_in_trash(&found.extent) {
                     answers.push(found.answer(FileState::Trashed));
                 } else if request.dry_run {
                     answers.push(found.answer(FileState::Unchecked));

@@ -18,7 +18,7 @@ use vsd_core_state::{
     },
 };
 
-use crate::videos::{find::asset_of, packs::StoredFile};
+use crate::videos::find::asset_of;
 
 /// A video or a pack that the caller knows of.
 #[derive(Debug)]
@@ -27,6 +27,8 @@ pub(super) struct Holder {
     pub(super) asset: AssetRecord,
     /// Where its original has each file, as far as the caller is told.
     extents: BTreeMap<Hash, Extent>,
+    /// The files that are in the trash by themselves, under each of their paths.
+    removed: BTreeSet<Hash>,
     names: BTreeSet<String>,
     /// Whether it is the caller's own, so that no other uploader can purge it.
     is_own: bool,
@@ -63,6 +65,15 @@ impl<'a> Finder<'a> {
         Ok(Self { view, catalog, caller, visibility, backups, holders: BTreeMap::new() })
     }
 
+    /// Finds a file in the holder that a download would read, whoever else has the same bytes.
+    pub(super) fn look_up_in(&mut self, holder: VideoId, sha256: Hash) -> Result<Lookup, Failure> {
+        let found =
+            self.load(holder)?.and_then(|holder| Some((*holder.extents.get(&sha256)?, holder)));
+        Ok(found.map_or(Lookup::Absent(FileState::Missing, ""), |(extent, holder)| {
+            Lookup::Found(holder, extent)
+        }))
+    }
+
     pub(super) fn look_up(&mut self, sha256: Hash, name: &str) -> Result<Lookup, Failure> {
         let catalog = self.catalog;
         let whole = self.load_all(catalog.videos_of_file(sha256).map(|video| video.id))?;
@@ -72,13 +83,13 @@ impl<'a> Finder<'a> {
         let mut found = Vec::from_iter(whole.iter().chain(&parts).filter_map(with_extent));
 
         // Another account may purge its video at any time. An operator answers for the whole library, and is told the owner.
-        let is_listed = found.iter().any(|(holder, _)| holder.record.trashed.is_none());
+        let is_listed = found.iter().any(|(holder, extent)| !holder.has_in_trash(extent));
         found.retain(|(holder, _)| holder.is_own || self.caller.has(Scope::Operate));
 
         // Only an uploader vouches for the parts of a video, so those come last.
         let rank = |(holder, extent): &(Arc<Holder>, Extent)| {
             (
-                holder.record.trashed.is_some(),
+                holder.has_in_trash(extent),
                 holder.asset.damaged,
                 holder.is_claim(extent),
                 Reverse(holder.saved_to.len()),
@@ -135,7 +146,15 @@ impl<'a> Finder<'a> {
         let kept = if gets_files { record.kept_files() } else { &[] };
         let own = record.own_file();
         let files = || kept.iter().chain(&own);
-        let extent_of = |file: &KeptFile| StoredFile::of(file, &record, &asset)?.extent;
+        let original = asset.original().map(|track| Extent::whole(track.bytes, track.sha256));
+        let extent_of = |file: &KeptFile| {
+            let original = original?;
+            file.content.extent_in(original).filter(|extent| extent.range().end <= original.bytes)
+        };
+        let hashes = |is_removed| {
+            let chosen = files().filter(|file| file.is_removed() == is_removed);
+            BTreeSet::from_iter(chosen.filter_map(extent_of).map(|extent| extent.sha256))
+        };
 
         let is_own = self.view.is_held_by(&record, self.caller.account())?;
         let owner = match record.access.owner {
@@ -146,7 +165,11 @@ impl<'a> Finder<'a> {
 
         Ok(Some(Holder {
             extents: files().filter_map(extent_of).map(|extent| (extent.sha256, extent)).collect(),
-            names: files().map(|file| file.path.name().to_owned()).collect(),
+            removed: &hashes(true) - &hashes(false),
+            names: files()
+                .filter(|file| !file.is_removed())
+                .map(|file| file.path.name().to_owned())
+                .collect(),
             is_own,
             owner,
             saved_to: backups.into_iter().map(|backup| backup.place.clone()).collect(),
@@ -157,6 +180,10 @@ impl<'a> Finder<'a> {
 }
 
 impl Holder {
+    pub(super) fn has_in_trash(&self, extent: &Extent) -> bool {
+        self.record.trashed.is_some() || self.removed.contains(&extent.sha256)
+    }
+
     /// Whether no node has hashed these bytes yet. That is so for the files that a DVD title was joined from.
     pub(super) fn is_claim(&self, extent: &Extent) -> bool {
         !self.record.is_pack() && Some(extent.sha256) != self.asset.sha256

@@ -1,63 +1,54 @@
 //! Lists folders as they were uploaded.
 //!
-//! A file keeps the path of its upload when its video is renamed or moved, so that links to it last. A download of the
-//! video's new folder has it too.
+//! A file keeps the path of its upload when its video is renamed or moved, so that links to it last.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeSet, HashSet};
 
-use tokio::task::block_in_place;
-use vs_core::{error::Failure, id::VideoId};
+use vs_core::{error::Failure, id::VideoId, text::fold};
 use vs_library::{
     folder::FolderPath,
     kept::{
-        KeptFile,
+        Content, KeptFile,
+        gaps::Gaps,
         path::KeptPath,
-        tree::{UniquePaths, unnumbered},
+        tree::{Tree, TreeFile},
+        version::Version,
     },
 };
+use vs_wire::v1::{self, LeftOutReason};
 use vsd_base::boxed;
-use vsd_core_catalog::videos::Catalog;
-use vsd_core_state::{
-    access::{caller::Caller, visibility::Visibility},
-    meta::{View, table::VideoRecord},
-};
+use vsd_core_state::{access::caller::Caller, meta::table::VideoRecord};
 
-use crate::videos::{
-    browse::no_folder,
-    find::asset_of,
-    packs::{StoredFile, with_unique_paths},
-    service::Library,
-};
+use super::gaps::purged_gaps;
+use crate::videos::{browse::no_folder, file_reader::FileReader, service::Library};
 
-/// A folder and all that is below it. The paths are relative to it.
+/// A folder and all that is below it.
 #[derive(Debug, Default)]
 pub struct UploadedTree {
-    pub files: Vec<StoredFile>,
-    /// The videos whose original was not kept.
-    pub without_original: Vec<KeptPath>,
+    /// As the library spells it.
+    pub folder: FolderPath,
+    pub tree: Tree,
+    pub left_out: Vec<v1::LeftOutVideo>,
+    pub gaps: Gaps,
 }
 
-/// What is directly in a folder. The path of each file is only its name.
+/// What is directly in a folder.
 #[derive(Debug, Default)]
 pub struct UploadedFolder {
     pub folders: BTreeSet<String>,
-    pub files: Vec<StoredFile>,
+    /// The newest versions, unless they are in the trash.
+    pub files: Vec<TreeFile>,
 }
 
-/// Collects the files that one caller gets.
-struct Collector<'a> {
-    view: View<'a>,
-    caller: &'a Caller,
-    visibility: Visibility,
-    /// By the age of their holders.
-    files: BTreeMap<(u64, VideoId), Vec<StoredFile>>,
-    without_original: Vec<KeptPath>,
-    /// The packs that have followed a video, each with the move of that. All clips of a card make the same one.
-    followed: BTreeSet<(VideoId, Option<FolderPath>, FolderPath)>,
+/// What a path stands for.
+#[derive(Debug)]
+pub enum Uploaded {
+    Folder(FolderPath),
+    File(TreeFile),
 }
 
 impl Library {
-    /// Lists the files that were uploaded below a folder, or whose videos have moved there.
+    /// Lists the files that were uploaded below a folder, and says what is missing of it.
     #[boxed]
     pub async fn uploaded_tree(
         &self,
@@ -65,200 +56,160 @@ impl Library {
         typed: &FolderPath,
     ) -> Result<UploadedTree, Failure> {
         self.meta.read().await?;
-        let existing = self.find_folder(caller, typed).await?;
-        let top = existing.as_ref().unwrap_or(typed);
-        let (state, catalog) = self.meta.catalog().await?;
+        let folder =
+            self.find_uploaded_folder(caller, typed).await?.ok_or_else(|| no_folder(typed))?;
 
-        let tree = block_in_place(|| {
-            let mut holders =
-                BTreeSet::from_iter(catalog.kept.within(top).flat_map(|(_, holders)| holders));
-            holders.extend(
-                catalog.videos().filter(|video| top.contains(&video.folder)).map(|video| video.id),
-            );
-            holders.extend(
-                catalog.packs().filter(|pack| top.contains(&pack.folder)).map(|pack| pack.id),
-            );
-            drop(catalog);
+        self.with_files_below(caller, &folder.clone(), &|_| true, |reader, mut files, videos| {
+            let left_out = add_other_videos(reader, &folder, &videos, &mut files)?;
+            let tree = Tree::of(files, &[]);
 
-            let mut collector = Collector::new(state.view(), caller)?;
-            holders.into_iter().try_for_each(|id| collector.add_below(id, top))?;
-            Ok::<_, Failure>(collector.into_tree())
-        })?;
-
-        if existing.is_none() && tree.files.is_empty() {
-            return Err(no_folder(typed));
-        }
-        Ok(tree)
+            let purged = purged_gaps(reader, &folder)?.iter().map(|gap| gap.files).sum();
+            let gaps = Gaps { trashed: tree.trashed_gaps().count() as u64, purged };
+            Ok(UploadedTree { folder, tree, left_out, gaps })
+        })
+        .await
     }
 
-    /// Lists one folder by the paths of the uploads, in this node's state. With `only`, it lists just what has that name.
+    /// Lists the files below a folder whose names have all these words, in any case.
+    #[boxed]
+    pub async fn search_files(
+        &self,
+        caller: &Caller,
+        typed: &FolderPath,
+        words: &[String],
+    ) -> Result<UploadedTree, Failure> {
+        self.meta.read().await?;
+        let folder =
+            self.find_uploaded_folder(caller, typed).await?.ok_or_else(|| no_folder(typed))?;
+
+        let words = Vec::from_iter(words.iter().map(|word| fold(word)));
+        let has_words = |name: &str| {
+            let name = fold(name);
+            words.iter().all(|word| name.contains(word))
+        };
+        let mut files =
+            self.with_files_below(caller, &folder, &has_words, |_, files, _| Ok(files)).await?;
+        files.retain(|file| file.extent.is_some());
+        Ok(UploadedTree { folder, tree: Tree::of(files, &[]), ..UploadedTree::default() })
+    }
+
+    /// Lists one folder by the paths of the uploads, in this node's state.
     #[boxed]
     pub async fn uploaded_folder(
         &self,
         caller: &Caller,
         folder: &FolderPath,
-        only: Option<&str>,
     ) -> Result<UploadedFolder, Failure> {
-        let (state, catalog) = self.meta.catalog().await?;
-        block_in_place(|| {
-            let mut collector = Collector::new(state.view(), caller)?;
-            let mut folders = collector.subfolders(&catalog, folder, only)?;
-            let holders = match only {
-                Some(name) => BTreeSet::from_iter(catalog.kept.with_name_in(folder, name)),
-                None => catalog.kept.holders_in(folder).collect(),
-            };
-            drop(catalog);
+        self.with_files(caller, |reader| list_folder(reader, folder)).await
+    }
 
-            for id in holders {
-                let Some(holder) = collector.find(id)? else { continue };
-                let mut files = holder.uploaded_files();
-                files.retain(|file| file.path.folder() == *folder);
-                collector.add(&holder, &files, |path| path.below(folder))?;
+    /// Lists the files directly in a folder that belong to no video, such as photos, in this node's state.
+    #[boxed]
+    pub async fn loose_files(
+        &self,
+        caller: &Caller,
+        folder: &FolderPath,
+    ) -> Result<Vec<TreeFile>, Failure> {
+        self.with_files(caller, |reader| {
+            if !reader.catalog.has_loose_files_in(folder) {
+                return Ok(Vec::new());
             }
-
-            let mut paths = UniquePaths::default();
-            folders.iter().for_each(|name| paths.reserve_folder(name));
-            let mut files = collector.into_files(paths);
-            files.retain(|file| {
-                file.extent.is_some() && only.is_none_or(|name| file.path.as_str() == name)
-            });
-            folders.retain(|folder| only.is_none_or(|name| folder == name));
-            Ok(UploadedFolder { folders, files })
+            let mut files = list_folder(reader, folder)?.files;
+            files.retain(|file| reader.is_loose(file));
+            Ok(files)
         })
+        .await
+    }
+
+    /// Finds the folder or the newest file with exactly this path, in this node's state.
+    #[boxed]
+    pub async fn find_uploaded(
+        &self,
+        caller: &Caller,
+        path: &FolderPath,
+    ) -> Result<Option<Uploaded>, Failure> {
+        self.with_files(caller, |reader| {
+            if path.is_top() || reader.has_files(path)? {
+                return Ok(Some(Uploaded::Folder(path.clone())));
+            }
+            let versions = reader.versions_of(&KeptPath::new(path.as_str()))?;
+            Ok(versions.stored().next().cloned().map(Uploaded::File))
+        })
+        .await
     }
 }
 
-impl<'a> Collector<'a> {
-    fn new(view: View<'a>, caller: &'a Caller) -> Result<Self, Failure> {
-        let visibility = Visibility::new(&view, caller)?;
-        Ok(Self {
-            view,
-            caller,
-            visibility,
-            files: BTreeMap::new(),
-            without_original: Vec::new(),
-            followed: BTreeSet::new(),
-        })
-    }
+fn list_folder(
+    reader: &mut FileReader<'_>,
+    folder: &FolderPath,
+) -> Result<UploadedFolder, Failure> {
+    let folders = reader.subfolders(folder)?;
+    let taken = Vec::from_iter(folders.iter().map(|folder| KeptPath::new(folder.as_str())));
+    let tree = Tree::of(reader.directly_in(folder)?, &taken);
 
-    /// Returns a video or a pack outside the trash, if the caller gets its files.
-    fn find(&self, id: VideoId) -> Result<Option<VideoRecord>, Failure> {
-        let Some(record) = self.view.video(id)?.filter(|record| record.trashed.is_none()) else {
-            return Ok(None);
-        };
-        Ok(self.visibility.gets_files_of(&self.view, self.caller, &record)?.then_some(record))
-    }
+    Ok(UploadedFolder {
+        folders: folders.iter().map(|folder| folder.name().to_owned()).collect(),
+        files: tree.stored().cloned().collect(),
+    })
+}
 
-    /// Adds what a video or a pack has below `top`, by the paths of its upload or by its present folder.
-    fn add_below(&mut self, id: VideoId, top: &FolderPath) -> Result<(), Failure> {
-        let mut has_name = false;
-        if let Some(holder) = self.find(id)? {
-            has_name = self.add_following(&holder, &holder, top)?;
+/// Deals with the videos in a folder that none of its `files` stands for. Returns those that are left out.
+///
+/// A caller who only sees a video does not learn its uploaded paths, and gets its file under its present folder.
+fn add_other_videos(
+    reader: &FileReader<'_>,
+    top: &FolderPath,
+    videos: &[VideoId],
+    files: &mut Vec<TreeFile>,
+) -> Result<Vec<v1::LeftOutVideo>, Failure> {
+    let current = files.iter().filter(|file| file.version.is_none_or(Version::is_current));
+    let in_tree: HashSet<VideoId> = current.map(|file| file.holder).collect();
 
-            let origin = holder.facts.kept.as_ref().map(|kept| kept.origin.clone());
-            let has_moved = origin != Some(holder.folder());
+    let mut left_out = Vec::new();
+    for id in videos.iter().filter(|id| !in_tree.contains(id)) {
+        let Some(video) = reader.view.video(*id)? else { continue };
 
-            for pack in if has_moved { self.view.pack_ids_of(id)? } else { Vec::new() } {
-                if self.followed.insert((pack, origin.clone(), holder.folder()))
-                    && let Some(pack) = self.view.video(pack)?.filter(|pack| pack.trashed.is_none())
-                {
-                    self.add_following(&pack, &holder, top)?;
-                }
+        let is_editable = reader.visibility.edits(reader.caller, &video);
+        match video.own_file() {
+            Some(own) if !is_editable => {
+                let file = reader.view.holder_of(&video)?.describe(&own);
+                files.extend(file.map(|file| TreeFile { is_foreign: true, ..file }));
             }
+            _ if is_editable && is_from_kept_image(reader, &video)? => {}
+            _ => left_out.push(describe_left_out(&video, top, is_editable)),
         }
+    }
+    Ok(left_out)
+}
 
-        // Every video that the caller sees in the folder is in its tree.
-        if !has_name
-            && let Some(video) = self.view.video(id)?
-            && video.trashed.is_none()
-            && self.visibility.sees(&video)
+/// Whether a video is a title of a disc's image, which the tree has as a file of its own.
+fn is_from_kept_image(reader: &FileReader<'_>, video: &VideoRecord) -> Result<bool, Failure> {
+    for image in video.kept_files().iter().filter(|file| file.content == Content::Container) {
+        let awaits_migration =
+            image.version.is_none() && !reader.view.pack_ids_of(video.id)?.is_empty();
+        if awaits_migration
+            || reader.view.newest_versions(&image.path)?.iter().any(|row| row.version.is_current())
         {
-            self.add(&video, video.own_file().as_slice(), |path| path.below(top))?;
+            return Ok(true);
         }
-        Ok(())
     }
+    Ok(false)
+}
 
-    /// Adds the kept files of a holder that were uploaded below `top`, or get there by following `leader`.
-    fn add_following(
-        &mut self,
-        holder: &VideoRecord,
-        leader: &VideoRecord,
-        top: &FolderPath,
-    ) -> Result<bool, Failure> {
-        let Some(kept) = leader.facts.kept.as_ref().or(holder.facts.kept.as_ref()) else {
-            return Ok(false);
-        };
-        let folder = leader.folder();
-        let place = |path: &KeptPath| {
-            path.below(top).or_else(|| path.moved(&kept.origin, &folder).below(top))
-        };
-        self.add(holder, holder.kept_files(), place)
-    }
+fn describe_left_out(video: &VideoRecord, top: &FolderPath, shows_paths: bool) -> v1::LeftOutVideo {
+    let mut files = if shows_paths { video.uploaded_files() } else { Vec::new() };
+    files.retain(|file| !file.is_removed() && file.content != Content::Container);
 
-    /// Adds those files of a holder that `place` has a path for. Returns whether there is one.
-    fn add(
-        &mut self,
-        holder: &VideoRecord,
-        files: &[KeptFile],
-        place: impl Fn(&KeptPath) -> Option<KeptPath>,
-    ) -> Result<bool, Failure> {
-        let asset = asset_of(&self.view, holder)?;
-        let mut has_any = false;
-        for file in files {
-            let Some(path) = place(&file.path) else { continue };
-            has_any = true;
-            match StoredFile::of(file, holder, &asset) {
-                Some(stored) => {
-                    let of_holder = self.files.entry((holder.created_ms, holder.id)).or_default();
-                    of_holder.push(StoredFile { path, ..stored });
-                }
-                None => self.without_original.push(path),
-            }
-        }
-        Ok(has_any)
-    }
-
-    /// Lists the folders in `parent` that have a file for the caller. With `only`, it lists those that compete for that name.
-    fn subfolders(
-        &self,
-        catalog: &Catalog,
-        parent: &FolderPath,
-        only: Option<&str>,
-    ) -> Result<BTreeSet<String>, Failure> {
-        let tops = match only {
-            Some(name) => vec![parent.join(name), parent.join(&unnumbered(name))],
-            None => vec![parent.clone()],
-        };
-
-        let mut names = BTreeSet::new();
-        for (folder, holders) in tops.iter().flat_map(|top| catalog.kept.within(top)) {
-            let name =
-                parent.way_to(folder).and_then(|way| way.split('/').next()).unwrap_or_default();
-            for id in holders {
-                if name.is_empty() || names.contains(name) {
-                    break;
-                }
-                if self.find(id)?.is_some() {
-                    names.insert(name.to_owned());
-                }
-            }
-        }
-        Ok(names)
-    }
-
-    fn into_tree(mut self) -> UploadedTree {
-        let mut without_original = std::mem::take(&mut self.without_original);
-        let files = self.into_files(UniquePaths::default());
-
-        // The image of a disc is in a pack, although its titles do not have it.
-        let in_packs =
-            BTreeSet::from_iter(files.iter().filter(|file| file.is_in_pack).map(|file| &file.path));
-        without_original.retain(|path| !in_packs.contains(path));
-
-        UploadedTree { files, without_original }
-    }
-
-    fn into_files(self, paths: UniquePaths) -> Vec<StoredFile> {
-        with_unique_paths(self.files.into_values().flatten().collect(), paths)
+    let is_below = |file: &&KeptFile| file.path.below(top).is_some();
+    let (reason, file) = match (files.iter().find(is_below), files.first()) {
+        (Some(file), _) => (LeftOutReason::Replaced, Some(file)),
+        (None, Some(file)) => (LeftOutReason::Elsewhere, Some(file)),
+        (None, None) => (LeftOutReason::NoPath, None),
+    };
+    v1::LeftOutVideo {
+        video: video.id.to_string(),
+        title: video.naming().title,
+        reason: reason.into(),
+        path: file.map(|file| file.path.as_str().to_owned()).unwrap_or_default(),
     }
 }

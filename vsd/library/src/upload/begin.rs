@@ -28,6 +28,7 @@ use vsd_meta::service::cluster_view::disk_usage;
 use super::{
     listing::{exported_video, rules_for},
     packs::begin_if_pack,
+    paths::path_rule_of,
     sessions::Uploader,
 };
 use crate::saved_facts::facts_of;
@@ -62,7 +63,8 @@ pub(super) fn begin_command(
     let state = uploader.meta().local();
     let described = amendment_of(&state.view(), caller, &request)?;
     let (exported_id, exported) = exported_video(&state.view(), caller, &request)?.unzip();
-    let listing = rules_for(caller, &request, exported_id);
+    let mut listing = rules_for(caller, &request, exported_id);
+    listing.path = path_rule_of(&state.view(), &request)?;
 
     let video = match request.video.as_str() {
         "" => VideoId::from_random(rand::random()),

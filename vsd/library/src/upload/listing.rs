@@ -45,6 +45,7 @@ pub(super) fn rules_for(
         same_as: exported,
         restores_trashed: request.restore_trashed,
         inherited_age: None,
+        path: None,
     }
 }
 

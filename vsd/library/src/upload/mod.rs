@@ -25,6 +25,7 @@ pub(crate) mod host;
 mod known;
 pub(crate) mod listing;
 pub(crate) mod packs;
+mod paths;
 pub(crate) mod request_size;
 mod running_proofs;
 mod service;

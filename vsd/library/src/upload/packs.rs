@@ -10,10 +10,7 @@ use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
         UploadBegin, View,
-        table::{
-            AssetRecord, OnDuplicate, Principals, Scope, TrackOptions, VideoRecord,
-            videos::folder_in,
-        },
+        table::{AssetRecord, OnDuplicate, Principals, Scope, TrackOptions, VideoRecord},
     },
 };
 use vsd_meta::Meta;
@@ -51,16 +48,17 @@ pub(super) fn begin_if_pack(
     if repaired.is_some_and(|repaired| repaired.options.is_pack != kept.is_some()) {
         return Err(Failure::new(
             ErrorCode::Invalid,
-            "a pack and a video cannot repair each other",
+            "a video and an archive of files cannot repair each other",
         ));
     }
     let Some(kept) = kept else { return Ok(()) };
 
-    // A pack of a backup or an export knows where its files were. The node lists them anew in any case.
-    if kept.files.is_empty() {
-        kept.origin = folder_in(&begin.tags);
+    // The node reads the files from the pack's bytes. A backup or an export may give them other paths, which only a cluster
+    // that records files can store.
+    let has_versions = kept.files.iter().any(|file| file.version.is_some());
+    if begin.listing.path.is_none() && !has_versions {
+        kept.files.clear();
     }
-    kept.files.clear();
 
     begin.on_duplicate = if repaired.is_some() { OnDuplicate::Leave } else { OnDuplicate::New };
     begin.options = TrackOptions { renditions: Vec::new(), keep_original: true, is_pack: true };

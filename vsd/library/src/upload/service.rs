@@ -35,6 +35,7 @@ use super::{
         access_of, begin_command, check_can_begin, check_can_begin_in_advance, invalid, upload_id,
     },
     packs::check_videos_of_pack,
+    paths::restrict_paths,
     sessions::Uploader,
 };
 use crate::ages::update_ages_for_new;
@@ -62,9 +63,10 @@ impl Uploader {
     pub(super) async fn begin_with_access(
         &self,
         call: &Call,
-        request: v1::BeginRequest,
+        mut request: v1::BeginRequest,
         access: VideoAccess,
     ) -> Result<v1::Session, Failure> {
+        restrict_paths(&call.caller, &mut request);
         check_videos_of_pack(self.meta(), &call.caller, &request).await?;
         if !self.options().roles.contains(&Role::Uploader) {
             return self.begin_elsewhere(call, request).await;

@@ -509,6 +509,9 @@ fn fill_outcome(
         session.is_trashed = video.trashed.is_some();
         let notice = listing::notice(view, record, session, &video)?;
         session.notices.extend(notice);
+        if !session.deduplicated {
+            session.notices.extend(super::paths::notice(view, record, &video)?);
+        }
         session.is_of_another = session.deduplicated
             && record.access.is_confined
             && video.access.owner != record.access.owner;

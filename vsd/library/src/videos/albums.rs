@@ -2,7 +2,10 @@
 //!
 //! Invariant: an album, and each of its videos, is added only once. So what somebody has removed stays removed.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::Path,
+};
 
 use tokio::task::block_in_place;
 use vs_core::{
@@ -11,7 +14,9 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
     natural::NaturalKey,
 };
-use vs_library::{camera_names::sort_name, folder::FolderPath, naming::VideoKind};
+use vs_library::{
+    camera_names::sort_name, files::cards::card_of, folder::FolderPath, naming::VideoKind,
+};
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call};
 use vsd_core_state::{
@@ -185,7 +190,9 @@ fn find_albums<'a>(
                 && video.folder() != folder
                 && video.facts.source_folder.as_ref() != Some(&folder)
         });
-        if has_lost_clip && !folder.is_top() {
+        // A camera has made the folders of a card, so none of them is an album.
+        let is_on_card = card_of(Path::new(folder.as_str())).is_some();
+        if has_lost_clip && !folder.is_top() && !is_on_card {
             albums.push((folder, &videos[..]));
         }
     }

@@ -80,7 +80,7 @@ impl Library {
 
         let mut answer = v1::BrowseResponse { age_ms, ..Default::default() };
         let read_page = |listings: Listings<'_>| {
-            let listings = Listings { page_viewer, ..listings };
+            let listings = Listings { page_viewer, file_reader: Some(caller), ..listings };
             match &mut shelf {
                 Shelf::Folder(path) | Shelf::Subfolders(path) => {
                     *path = listings.find_folder(path).ok_or_else(|| no_folder(path))?;
@@ -244,7 +244,9 @@ impl Library {
         caller: &Caller,
         typed: &FolderPath,
     ) -> Result<Option<FolderPath>, Failure> {
-        let find = |listings: Listings<'_>| Ok(listings.find_folder(typed));
+        let find = |listings: Listings<'_>| {
+            Ok(Listings { file_reader: Some(caller), ..listings }.find_folder(typed))
+        };
         Ok(self.with_listings(caller, &History::new(), find).await?.1)
     }
 
@@ -298,6 +300,7 @@ impl Library {
                 history,
                 zone: &self.zone,
                 page_viewer: None,
+                file_reader: None,
             })
         })?;
         Ok((state, found))
@@ -368,6 +371,7 @@ impl Library {
         Ok(v1::Folder {
             path: folder.path.as_str().to_owned(),
             videos: folder.videos as u64,
+            files: folder.files as u64,
             cover: id_text(folder.cover),
             viewers: viewers.map(|ids| viewer_names(view, &ids)).transpose()?,
             film: film.map(Box::new),

@@ -32,7 +32,7 @@ use vsd_core_state::{
 use super::{
     find::{asset_of, find_own_record, find_own_video, find_video},
     folders::check_move,
-    packs::{add_files_that_go, check_may_change_pack},
+    packs::{add_files_that_go, add_other_folders, check_may_change_pack},
     service::Library,
 };
 use crate::ages::{AgeCause, heirs_of_age, update_ages_or_warn};
@@ -412,6 +412,7 @@ impl Library {
 
         let mut reclaim = v1::Reclaim { bytes, delay_ms, may_purge, ..v1::Reclaim::default() };
         add_files_that_go(view, record, &mut reclaim)?;
+        add_other_folders(record, &mut reclaim);
 
         let backups = view.notes()?.backups;
         let was_saved = !view.backups_that_saved(record, &backups)?.is_empty();

@@ -168,7 +168,7 @@ impl Library {
             about: record.facts.about.clone().map(|about| (*about).into()),
             about_series: record.facts.about_series.clone().map(|about| (*about).into()),
             marks: marks_to_wire(&record, &asset),
-            files: files_of(&view, caller, &record)?.into_iter().map(Into::into).collect(),
+            files: files_of(&view, caller, &record)?,
             is_for_later: is_in_own(&view, caller, PlaylistKind::WatchLater, record.id)?,
         };
         self.take_progress_of_copies(caller, detail.video.iter_mut().collect()).await?;

@@ -78,7 +78,7 @@ fn not_found(video: VideoRef<'_>) -> Failure {
 
 /// Finds a video like [`find_video`]. `alike` avoids a full scan by listing the videos whose name
 /// may differ only in case.
-pub(super) fn find_video_among(
+pub(crate) fn find_video_among(
     view: &View<'_>,
     caller: &Caller,
     name: &str,

@@ -21,7 +21,10 @@ use vsd_core_state::{
     },
 };
 
-use super::{browse::no_folder, find::find_own_video, service::Library};
+use super::{
+    browse::no_folder, file_reader::FileReader, file_renames::FileRenames, find::find_own_video,
+    service::Library,
+};
 use crate::{
     ages::{AgeCause, update_ages_or_warn},
     seen_by::names_of,
@@ -107,23 +110,30 @@ impl Library {
         }
 
         let typed = FolderPath::of_tag(&request.from);
-        let from = self.find_folder(caller, &typed).await?.ok_or_else(|| no_folder(&typed))?;
+        let from =
+            self.find_uploaded_folder(caller, &typed).await?.ok_or_else(|| no_folder(&typed))?;
         let mut to = FolderPath::parse(&request.to)?;
         let mut merges = false;
         if fold(to.as_str()) != fold(from.as_str()) {
             to = self.target_folder(caller, to.as_str()).await?;
-            merges = self.find_folder(caller, &to).await?.is_some();
+            let has_files = self.with_files(caller, |reader| reader.has_files(&to)).await?;
+            merges = has_files || self.find_folder(caller, &to).await?.is_some();
         }
         check_not_nested(&from, &to)?;
+        if !request.dry_run {
+            self.record_stored_files().await?;
+        }
 
         let (state, catalog) = self.meta.catalog().await?;
-        let (rename, plan) = block_in_place(|| {
+        let (rename, plan, files) = block_in_place(|| {
             let rename = rename_for(&state.view(), caller, from, to)?;
             let plan = plan_rename(&state.view(), &catalog, caller, &rename)?;
-            Ok::<_, Failure>((rename, plan))
+            let files =
+                FileRenames::plan(&mut FileReader::new(state.view(), &catalog, caller)?, &rename)?;
+            Ok::<_, Failure>((rename, plan, files))
         })?;
         drop(catalog);
-        if plan.counts.moved == 0 {
+        if plan.counts.moved == 0 && files.shown_files == 0 {
             let what = if caller.has(Scope::Edit) {
                 "editors can only move other people's videos between folders they can access"
             } else {
@@ -138,14 +148,20 @@ impl Library {
             check_not_narrower(&state.view(), &rename, narrowed)?;
         }
 
+        let counts = v1::RenameFolderResponse { merges, files: files.shown_files, ..plan.counts };
         if !request.dry_run {
             call.audit(format!("{} to {}", rename.from, rename.to));
+            self.rename_files(call, &rename, files).await?;
         }
-        let mut videos = plan.videos.chunks(STEP_ITEMS).peekable();
+
+        // A folder without videos has a step too, which moves its viewers and its links.
+        let steps = plan.videos.len().div_ceil(STEP_ITEMS).max(1);
+        let mut videos = plan.videos.chunks(STEP_ITEMS);
         let mut uploads = plan.uploads.chunks(STEP_ITEMS);
-        while let Some(step) = videos.next() {
+        for number in 1..=steps {
+            let step = videos.next().unwrap_or_default();
             // A session records one answer for a call, which has to be that of the last step.
-            let is_last = videos.peek().is_none();
+            let is_last = number == steps;
             let call = if is_last { call.clone() } else { call.repeatable() };
             let command = LibraryCommand::FolderRename {
                 rename: rename.clone(),
@@ -158,7 +174,7 @@ impl Library {
                 update_ages_or_warn(&self.meta, AgeCause::Changed(step)).await;
             }
         }
-        Ok(v1::RenameFolderResponse { merges, ..plan.counts })
+        Ok(counts)
     }
 
     /// Refuses to save a form for a folder that has gone since the form was shown. A restriction of its old path would protect

@@ -16,7 +16,7 @@ use vsd_base::{
     boxed,
     rpc::{check_limit, page_start},
 };
-use vsd_core_catalog::videos::{Catalog, PackSummary};
+use vsd_core_catalog::videos::Catalog;
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
@@ -26,9 +26,7 @@ use vsd_core_state::{
 };
 use vsd_meta::service::StateRead;
 
-use super::{
-    describe::video_status, find::find_video, packs::is_listed_in_trash, service::Library,
-};
+use super::{describe::video_status, find::find_video, service::Library};
 
 /// Longest page, in bytes: descriptions may be long, and a message may not.
 pub const PAGE_BYTES_MAX: usize = 4 << 20;
@@ -181,9 +179,7 @@ impl Library {
 
             for record in &records {
                 cursor.advance(record);
-                if !visibility.sees(record)
-                    && !is_listed_in_trash(&view, &visibility, caller, record)?
-                {
+                if !visibility.sees(record) {
                     continue;
                 }
                 let (video, _) = self.describe(&view, record, &context)?;
@@ -253,21 +249,6 @@ impl Library {
             }
         }
 
-        let has_text =
-            !(request.words.is_empty() && prefix.is_empty() && request.id_prefix.is_empty());
-        if statuses.include(VideoStatus::Trashed) && !has_text {
-            let is_later =
-                |pack: &&PackSummary| after.is_none_or(|after| pack.position.key() > after.key());
-            for pack in catalog.packs().filter(|pack| pack.trashed_at.is_some()).filter(is_later) {
-                if let Some(pack) = state.view().video(pack.id)?
-                    && is_listed_in_trash(&state.view(), &visibility, caller, &pack)?
-                {
-                    found.push(pack);
-                }
-            }
-            found.sort_by_key(|record| record.position().key());
-            found.truncate(count);
-        }
         Ok((state, found))
     }
 }

@@ -17,6 +17,8 @@ pub mod describe;
 mod disk_usage;
 pub mod download;
 pub mod equal_files;
+pub(crate) mod file_reader;
+pub(crate) mod file_renames;
 pub mod files;
 pub mod find;
 pub mod folder_viewers;

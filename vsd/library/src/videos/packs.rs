@@ -1,19 +1,23 @@
 //! Finds [packs](vs_library::kept) for the few operations that take one in place of a video, and lists a video's files.
 
-use std::collections::HashMap;
+use std::{collections::BTreeSet, path::Path};
 
-use vs_core::{
-    error::{ErrorCode, Failure},
-    hash::Hash,
-    id::VideoId,
+use vs_core::error::{ErrorCode, Failure};
+use vs_library::{
+    files::cards::card_of,
+    folder::FolderPath,
+    kept::{
+        Content, FILES_MAX, KeptFile,
+        tree::{Availability, Tree},
+        version::Version,
+    },
 };
-use vs_library::kept::{Content, Extent, FILES_MAX, KeptFile, path::KeptPath, tree::UniquePaths};
 use vs_wire::v1;
 use vsd_core_state::{
     access::{caller::Caller, routes::Need, visibility::Visibility},
     meta::{
         VideoMatch, View,
-        table::{AssetRecord, Scope, VideoRecord},
+        table::{Scope, VideoRecord},
     },
 };
 
@@ -21,84 +25,6 @@ use vsd_core_state::{
 const ID_DIGITS_MIN: usize = 8;
 /// The most names in the message of a removal.
 const NAMED_FILES_MAX: usize = 10;
-
-/// A file that the library can return as it was uploaded.
-#[derive(Clone, Debug)]
-pub struct StoredFile {
-    pub path: KeptPath,
-    pub modified_ms: u64,
-    /// The video or the pack whose original has its bytes.
-    pub holder: VideoId,
-    pub is_in_pack: bool,
-    pub(crate) is_damaged: bool,
-    /// `None` for an empty folder.
-    pub extent: Option<Extent>,
-}
-
-impl StoredFile {
-    /// Returns `None` if the asset does not have the file's bytes, because its original was not kept.
-    #[must_use]
-    pub fn of(file: &KeptFile, holder: &VideoRecord, asset: &AssetRecord) -> Option<Self> {
-        let original = asset.original()?;
-        let extent = match file.content {
-            Content::Whole => {
-                Some(Extent { offset: 0, bytes: original.bytes, sha256: original.sha256 })
-            }
-            Content::Part(extent) if extent.range().end <= original.bytes => Some(extent),
-            Content::Part(_) | Content::Container => return None,
-            Content::EmptyFolder => None,
-        };
-
-        Some(Self {
-            path: file.path.clone(),
-            modified_ms: file.modified_ms,
-            holder: holder.id,
-            is_in_pack: holder.is_pack(),
-            is_damaged: asset.damaged,
-            extent,
-        })
-    }
-
-    #[must_use]
-    pub fn sha256(&self) -> Option<Hash> {
-        self.extent.map(|extent| extent.sha256)
-    }
-}
-
-impl From<StoredFile> for v1::StoredFile {
-    fn from(file: StoredFile) -> Self {
-        Self {
-            path: file.path.as_str().to_owned(),
-            modified_at_ms: file.modified_ms,
-            holder: file.holder.to_string(),
-            is_in_pack: file.is_in_pack,
-            extent: file.extent.map(Into::into),
-        }
-    }
-}
-
-/// Numbers the files that share a path, and drops repeats. They must be in the order of their uploads.
-pub(crate) fn with_unique_paths(files: Vec<StoredFile>, mut paths: UniquePaths) -> Vec<StoredFile> {
-    for file in &files {
-        match file.extent {
-            Some(_) => paths.reserve_folder(file.path.folder().as_str()),
-            None => paths.reserve_folder(file.path.as_str()),
-        }
-    }
-
-    // A file keeps its place when it has been uploaded again to replace a damaged copy.
-    let intact = files.iter().rev().filter(|file| !file.is_damaged);
-    let intact = HashMap::<_, _>::from_iter(intact.map(|file| ((&file.path, file.sha256()), file)));
-
-    let with_path = |file: &StoredFile| {
-        let path = file
-            .sha256()
-            .map_or(Some(file.path.clone()), |sha256| paths.add(&file.path, sha256))?;
-        let source = intact.get(&(&file.path, file.sha256())).copied().unwrap_or(file);
-        Some(StoredFile { path, ..source.clone() })
-    };
-    files.iter().filter_map(with_path).collect()
-}
 
 /// Returns the pack with this id, if the caller gets its files.
 pub fn find_pack(
@@ -123,7 +49,7 @@ pub fn find_pack(
 }
 
 /// Refuses to remove or restore a pack that also belongs to a video which the caller may not edit.
-pub(super) fn check_may_change_pack(
+pub(crate) fn check_may_change_pack(
     view: &View<'_>,
     caller: &Caller,
     record: &VideoRecord,
@@ -140,45 +66,38 @@ pub(super) fn check_may_change_pack(
     Ok(())
 }
 
-/// Whether the caller's list of the trash has this pack. One that went there with its videos has no line of its own.
-pub(super) fn is_listed_in_trash(
-    view: &View<'_>,
-    visibility: &Visibility,
-    caller: &Caller,
-    pack: &VideoRecord,
-) -> Result<bool, Failure> {
-    Ok(pack.is_pack()
-        && pack.trashed.is_some()
-        && !view.is_trashed_with_videos(pack)?
-        && visibility.gets_files_of(view, caller, pack)?)
-}
-
 /// Lists the first files of a video or a pack. It is empty for a caller that does not get them.
 pub fn files_of(
     view: &View<'_>,
     caller: &Caller,
     record: &VideoRecord,
-) -> Result<Vec<StoredFile>, Failure> {
+) -> Result<Vec<v1::StoredFile>, Failure> {
     // Whoever has found a pack gets its files.
     if !record.is_pack() && !caller.may_change(&record.access) {
         return Ok(Vec::new());
     }
 
-    let mut packs = packs_shown_with(view, record)?;
-    packs.sort_by_key(|pack| (pack.created_ms, pack.id));
-
     let mut files = Vec::new();
-    for holder in std::iter::once(record).chain(&packs) {
-        let Some(asset) = view.asset(holder.asset)? else { continue };
-        files.extend(
-            holder.kept_files().iter().filter_map(|file| StoredFile::of(file, holder, &asset)),
-        );
+    for record in std::iter::once(record).chain(&packs_shown_with(view, record)?) {
+        let holder = view.holder_of(record)?;
+        let listed =
+            record.kept_files().iter().filter(|file| is_of_folder(file) && !file.is_removed());
+        files.extend(listed.filter_map(|file| holder.describe(file)));
     }
+    files
+        .retain(|file| file.extent.is_some() && file.availability != Availability::WithoutOriginal);
 
-    let mut files = with_unique_paths(files, UniquePaths::default());
-    files.retain(|file| file.extent.is_some());
-    files.truncate(FILES_MAX);
-    Ok(files)
+    let top = FolderPath::default();
+    let tree = Tree::of(files, &[]);
+    let newest = tree.newest.iter().map(|file| v1::StoredFile::newest(file, &top));
+    let earlier = tree.earlier.iter().map(|file| v1::StoredFile::earlier(file, &top));
+    Ok(newest.chain(earlier).take(FILES_MAX).collect())
+}
+
+/// Whether a file was uploaded with a folder or with companions, and not as a video by itself.
+#[must_use]
+pub fn is_of_folder(file: &KeptFile) -> bool {
+    file.version.is_none_or(|version| version.uploaded_as.is_part_of_folder())
 }
 
 /// The packs of a video, without those that were removed by themselves.
@@ -205,9 +124,31 @@ pub(super) fn add_files_that_go(
 
     let files = going.iter().flat_map(VideoRecord::kept_files);
     let names = Vec::from_iter(
-        files.filter(|file| file.content != Content::EmptyFolder).map(|file| file.path.name()),
+        files
+            .filter(|file| file.content != Content::EmptyFolder && !file.is_removed())
+            .map(|file| file.path.name()),
     );
     reclaim.file_count = names.len() as u64;
     reclaim.files = names.into_iter().take(NAMED_FILES_MAX).map(str::to_owned).collect();
     Ok(())
+}
+
+/// Adds the uploaded folders that would be incomplete without a video, other than the one that it is in.
+pub(super) fn add_other_folders(video: &VideoRecord, reclaim: &mut v1::Reclaim) {
+    let own = video.folder();
+    // The video of a disc is in the disc's folder, and its files are below that.
+    let is_on_own_disc =
+        |file: &KeptFile| card_of(Path::new(file.path.as_str())) == Some(Path::new(own.as_str()));
+
+    let needed = video.kept_files().iter().filter(|file| {
+        !video.is_pack() && !file.is_removed() && file.version.is_none_or(Version::leaves_gap)
+    });
+    let mut folders = BTreeSet::from_iter(
+        needed.filter(|file| !is_on_own_disc(file)).map(|file| file.path.folder()),
+    );
+    folders.remove(&own);
+
+    reclaim.other_folder_count = folders.len() as u64;
+    reclaim.other_folders =
+        folders.iter().take(NAMED_FILES_MAX).map(FolderPath::to_string).collect();
 }

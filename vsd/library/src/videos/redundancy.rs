@@ -15,6 +15,7 @@ use vsd_base::{
     rpc::{check_limit, page_start, previous_response},
 };
 use vsd_core_cluster::repair::{
+    margin::spare_members,
     scheme_policy::{
         self, DesiredScheme, ErasureDeferral, RedundancyPolicy, SchemeFacts, SchemeReason,
         Temperature,
@@ -111,6 +112,26 @@ fn requests_for_move(asset: &AssetRecord, to: Option<TierId>) -> (u64, u64) {
         estimated_objects(asset.track_bytes(), asset.stored_tracks().count() as u64)
     });
     (written, written + asset.object_count())
+}
+
+/// Whether each video outside the trash that has the files of this asset has a certain redundancy.
+fn all_videos_have(
+    view: &View<'_>,
+    files: &AssetRecord,
+    redundancy: Redundancy,
+) -> Result<bool, Failure> {
+    for pack in view.videos_of(files.id, PAGE_ITEMS_MAX)? {
+        if pack.videos_of_pack().next().is_none() {
+            return Ok(false);
+        }
+        for video in pack.videos_of_pack().filter_map(|id| view.video(id).transpose()) {
+            let video = video?;
+            if video.trashed.is_none() && asset_of(view, &video)?.redundancy != redundancy {
+                return Ok(false);
+            }
+        }
+    }
+    Ok(true)
 }
 
 pub(crate) fn format_redundancy(redundancy: Redundancy) -> String {
@@ -391,7 +412,41 @@ impl Library {
         Ok(answer)
     }
 
-    /// Chooses the scheme of a video, and so of all that share its content.
+    /// Gives the files of a video the redundancy that was chosen for it.
+    ///
+    /// Other videos may share some, such as the index of a card. Those files follow only if all their videos agree, or if
+    /// the new scheme survives more losses than their present one.
+    async fn set_redundancy_of_files(
+        &self,
+        call: &Call,
+        video: &VideoRecord,
+        redundancy: Redundancy,
+    ) -> Result<(), Failure> {
+        let state = self.meta.read().await?;
+        let view = state.view();
+
+        let mut following = Vec::new();
+        for pack in view.packs_of(video.id)?.into_iter().filter(|pack| pack.trashed.is_none()) {
+            let asset = asset_of(&view, &pack)?;
+            let spare = |scheme: Scheme| spare_members(scheme, scheme.width());
+            let is_safer = asset.tier().is_none()
+                && redundancy.scheme().is_some_and(|new| spare(new) > spare(asset.scheme));
+            if asset.redundancy != redundancy
+                && (is_safer || all_videos_have(&view, &asset, redundancy)?)
+            {
+                following.push(pack.id);
+            }
+        }
+
+        for video in following {
+            self.meta
+                .change(&call.repeatable(), Command::RedundancySet { video, redundancy }, false)
+                .await?;
+        }
+        Ok(())
+    }
+
+    /// Chooses the scheme of a video with its files, and so of all that share its content.
     #[boxed]
     pub async fn change_redundancy(
         &self,
@@ -431,6 +486,7 @@ impl Library {
             }
             None => drop(self.meta.propose_for(call, set).await?.into_result()?),
         }
+        self.set_redundancy_of_files(call, &video, redundancy).await?;
 
         let state = self.meta.read().await?;
         let view = state.view();

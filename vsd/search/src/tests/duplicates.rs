@@ -103,7 +103,7 @@ impl Household {
 
     #[boxed]
     async fn name_file(&self, video: VideoId, path: &str) {
-        let file = KeptFile { path: KeptPath::new(path), modified_ms: 1, content: Content::Whole };
+        let file = KeptFile::new(KeptPath::new(path), 1, Content::Whole);
         self.node.propose(LibraryCommand::FilesNamed { names: vec![(video, file)] }.into()).await;
     }
 }

@@ -110,6 +110,10 @@ impl Listing {
         Ok(listing)
     }
 
+    pub(super) fn newest_history(&self) -> &ReplayedHistory {
+        &self.histories[0]
+    }
+
     pub(super) fn history_of(&self, video: &FoundVideo) -> &ReplayedHistory {
         &self.histories[video.history]
     }

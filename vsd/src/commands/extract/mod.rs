@@ -9,6 +9,7 @@
 //! - A video is open to others only if the journal is undamaged, no directory is absent that may have a newer
 //!   one, and the journal says so.
 
+mod as_uploaded;
 mod disks;
 mod found_video;
 mod listing;
@@ -28,6 +29,7 @@ use vs_core::error::{ErrorCode, Failure};
 use vs_export::{
     folder::{ExportFolder, Exporting},
     index::ExportOrigin,
+    tree_folder::create_private,
     written_files::file_error,
 };
 use vsd_core_engine::storage::cipher::KeyRing;
@@ -59,6 +61,9 @@ pub(crate) struct ExtractArgs {
     /// Also purged videos whose chunks are still there
     #[arg(long)]
     purged: bool,
+    /// Write every file under its uploaded path, and no export
+    #[arg(long, conflicts_with_all = ["given_up", "purged"])]
+    as_uploaded: bool,
     /// List the videos and their missing chunks, and write nothing
     #[arg(long)]
     dry_run: bool,
@@ -91,7 +96,14 @@ async fn extract(args: &ExtractArgs) -> Result<(), Failure> {
     let report = Report::new(args.dry_run);
     let disks = Disks::read(&args.dirs, &keys, &report)?;
 
+    if args.as_uploaded && !args.dry_run {
+        create_private(&args.to)?;
+    }
     let _lock = (!args.dry_run).then(|| lock_folder(&args.to)).transpose()?;
+    if args.as_uploaded {
+        return as_uploaded::extract(&disks, &args.to, &report).await;
+    }
+
     let origin = ExportOrigin {
         cluster: disks.cluster.to_string(),
         account: None,
@@ -113,16 +125,12 @@ async fn extract(args: &ExtractArgs) -> Result<(), Failure> {
     let mut writer = VideoWriter::new(&args.to, scratch.path(), &disks.chunks, &report);
     for video in &listing.videos {
         let tables = listing.history_of(video).tables();
-        let outcome = match writer.write(video, View::new(&tables), &mut export).await {
-            Ok(outcome) => outcome,
-            Err(failure) if failure.code == ErrorCode::NoSpace => return Err(failure),
-            Err(failure) => Outcome::Incomplete([vec![failure.what], failure.why].concat()),
-        };
-        report.add(video, &outcome)?;
+        let written = writer.write(video, View::new(&tables), Some(&mut export)).await;
+        report.add(video, &Outcome::of(written)?)?;
     }
 
     export.finish(listing.playlists()?, listing.removed_sources()?, &report.failed_videos())?;
-    report.finish(&args.to, listing.unnamed_bytes)
+    report.finish(&args.to, listing.unnamed_bytes, "")
 }
 
 fn read_key_file(file: &Path) -> Result<KeyRing, Failure> {

@@ -37,8 +37,22 @@ pub(super) enum Outcome {
     Skipped,
 }
 
+impl Outcome {
+    /// Turns the failure of one video into its outcome. Only a full disk ends the run.
+    pub(super) fn of(written: Result<Self, Failure>) -> Result<Self, Failure> {
+        match written {
+            Err(failure) if failure.code != ErrorCode::NoSpace => {
+                Ok(Self::Incomplete([vec![failure.what], failure.why].concat()))
+            }
+            written => written,
+        }
+    }
+}
+
 #[derive(Debug, Default)]
 struct Totals {
+    /// Whether the files of a pack were written, or were there.
+    has_other_files: bool,
     written: u64,
     present: u64,
     /// Those of the whole videos that were made private, because they are not listed in the library.
@@ -89,14 +103,15 @@ impl Report {
         self.bar.set_position(totals.done_bytes);
 
         let name = format!("{} ({})", video.record.naming().title, video.id().short());
+        let videos = u64::from(!video.record.is_pack());
         match outcome {
             Outcome::Written(path) => {
-                totals.written += 1;
+                totals.written += videos;
                 let mark = if self.is_dry_run { "plan: write" } else { "✓" };
                 let line = sanitize(&format!("{mark} {}", path.display()));
                 self.bar.suspend(|| print(&format!("{line}\n")))?;
             }
-            Outcome::Present => totals.present += 1,
+            Outcome::Present => totals.present += videos,
             Outcome::Incomplete(faults) => {
                 totals.incomplete.insert(video.id());
                 self.message(&format!("! {name} is incomplete"));
@@ -110,7 +125,8 @@ impl Report {
         }
 
         let is_whole = matches!(outcome, Outcome::Written(_) | Outcome::Present);
-        totals.unlisted += u64::from(is_whole && video.state != VideoState::Listed);
+        totals.has_other_files |= is_whole && videos == 0;
+        totals.unlisted += videos * u64::from(is_whole && video.state != VideoState::Listed);
         Ok(())
     }
 
@@ -125,12 +141,19 @@ impl Report {
         &totals.incomplete | &totals.in_tier
     }
 
-    /// Prints the summary. Fails unless the export has everything that the disks have.
-    pub(super) fn finish(&self, root: &Path, unnamed_bytes: u64) -> Result<(), Failure> {
+    /// Prints the summary. Fails unless the export has everything that the disks have. `upload_flags` are those that
+    /// an upload of the folder needs.
+    pub(super) fn finish(
+        &self,
+        root: &Path,
+        unnamed_bytes: u64,
+        upload_flags: &str,
+    ) -> Result<(), Failure> {
         self.bar.finish_and_clear();
         let totals = lock(&self.totals);
 
-        let videos = counted(totals.written + totals.present, "video");
+        let mut videos = counted(totals.written + totals.present, "video");
+        videos.extend(totals.has_other_files.then_some(" and other files"));
         let verb = if self.is_dry_run { "would extract" } else { "extracted and verified" };
         let mut summary = format!("{verb} {videos} to {}", root.display());
         if totals.present > 0 {
@@ -155,9 +178,9 @@ impl Report {
         }
 
         check_complete(&totals, unnamed_bytes)?;
-        if !self.is_dry_run && totals.written + totals.present > 0 {
+        if !self.is_dry_run && (totals.written + totals.present > 0 || totals.has_other_files) {
             self.message(&format!(
-                "hint: add them to a library with `vsctl upload -r {}`",
+                "hint: add them to a library with `vsctl upload -r {}{upload_flags}`",
                 shell_quote_path(root)
             ));
         }

@@ -4,6 +4,7 @@ use std::{
     fs::{self, File},
     io::ErrorKind,
     path::{Path, PathBuf},
+    time::{Duration, UNIX_EPOCH},
 };
 
 use vs_client::cli::rename::rename_no_replace;
@@ -14,14 +15,16 @@ use vs_core::{
 };
 use vs_export::{
     added_tracks::AddedTracks,
+    extracted_tree::ExtractedTree,
     folder::{ExportFolder, Exporting},
     join::{LocalTrack, join_tracks},
     names::paths_by_title,
     salvage::salvaged_name,
+    tree_folder::MissingFile,
     video::{EXPORT_FORMAT, ExportedFacts, ExportedSidecar, ExportedVideo},
     written_files::{Content, Destination, TakenPaths, content_of, file_error},
 };
-use vs_library::{file_names::paths_beside, folder::FOLDER_TAG};
+use vs_library::{file_names::paths_beside, folder::FOLDER_TAG, kept::path::KeptPath};
 use vs_wire::v1;
 use vsd_core_engine::storage::salvage::SalvageIndex;
 use vsd_core_state::meta::table::track_owners::HiddenTracks;
@@ -91,7 +94,7 @@ impl<'a> VideoWriter<'a> {
         &mut self,
         video: &FoundVideo,
         view: View<'_>,
-        export: &mut ExportFolder<'_>,
+        export: Option<&mut ExportFolder<'_>>,
     ) -> Result<Outcome, Failure> {
         self.has_written = false;
         self.faults.clear();
@@ -144,7 +147,9 @@ impl<'a> VideoWriter<'a> {
             beside.extend(written.map(|file| (track, file)));
         }
         let files = beside.iter().map(|(_, file)| (file.path.as_path(), file.sha256.as_str()));
-        export.add(describe(&source, view, &main, &beside)?, &main.path, files)?;
+        if let Some(export) = export {
+            export.add(describe(&source, view, &main, &beside)?, &main.path, files)?;
+        }
 
         Ok(if !self.faults.is_empty() {
             self.faults.insert(0, format!("the video itself is whole in {}", main.path.display()));
@@ -154,6 +159,99 @@ impl<'a> VideoWriter<'a> {
         } else {
             Outcome::Present
         })
+    }
+
+    /// Keeps the videos that are written under their titles from these paths.
+    pub(super) fn reserve(&mut self, paths: impl Iterator<Item = PathBuf>) {
+        paths.for_each(|path| self.taken.reserve(&path));
+    }
+
+    /// Writes those files of a video or a pack that the tree needs. A damaged pack still gives its intact files.
+    pub(super) async fn write_files(
+        &mut self,
+        video: &FoundVideo,
+        view: View<'_>,
+        tree: &mut ExtractedTree,
+    ) -> Result<Outcome, Failure> {
+        self.faults.clear();
+        self.report.show_activity(&video.record.naming().title);
+
+        let mut missing = Vec::new();
+        for (path, prepared) in tree.missing_of(video.id()).await {
+            match prepared {
+                Ok(file) => missing.push((path, file)),
+                Err(failure) if failure.code == ErrorCode::NoSpace => return Err(failure),
+                Err(failure) => self.faults.push(format!("{path}: {}", failure.what)),
+            }
+        }
+
+        let mut outcome = Outcome::Present;
+        if let Some((first, _)) = missing.first()
+            && let Some(asset) = &view.asset(video.record.asset)?
+            && let Some(original) = asset.original()
+        {
+            outcome = Outcome::Written(self.root.join(first.to_local()));
+            let source =
+                Source { video, asset, reader: AssetReader::new(asset, view, self.chunks)? };
+            match source.reader.presence_of(original) {
+                Presence::InTier => {
+                    return Ok(Outcome::InTier(view.tier_name(asset.tier())?.unwrap_or_default()));
+                }
+                Presence::Incomplete if self.report.is_dry_run() => {
+                    self.faults.push("some of its chunks are missing".to_owned())
+                }
+                Presence::Complete if self.report.is_dry_run() => {}
+                Presence::Complete | Presence::Incomplete => {
+                    self.copy_files(&source, original, missing).await?
+                }
+            }
+        }
+        Ok(if self.faults.is_empty() {
+            outcome
+        } else {
+            Outcome::Incomplete(std::mem::take(&mut self.faults))
+        })
+    }
+
+    async fn copy_files(
+        &mut self,
+        source: &Source<'_>,
+        original: &Track,
+        mut files: Vec<(KeptPath, MissingFile)>,
+    ) -> Result<(), Failure> {
+        let copy = self.copy_to_scratch(source, original).await?;
+
+        // The copy itself becomes the last file that is the whole original, so most videos are written only once.
+        let whole = files.pop_if(|(_, file)| file.extent.bytes == original.bytes);
+        for (path, file) in files {
+            match file.copy_from(&copy.path) {
+                Err(failure) if failure.code == ErrorCode::NoSpace => return Err(failure),
+                copied => self
+                    .faults
+                    .extend(copied.err().map(|failure| format!("{path}: {}", failure.what))),
+            }
+        }
+
+        match whole {
+            Some((_, file)) if copy.is_whole => {
+                // Some file systems keep no dates.
+                let date = UNIX_EPOCH + Duration::from_millis(file.modified_ms);
+                let _ = File::open(&copy.path).and_then(|it| it.set_modified(date));
+                publish(&copy.path, &file.path)?;
+                file.finish()
+            }
+            Some((path, file)) => {
+                self.keep_salvaged(
+                    source,
+                    original,
+                    &copy,
+                    &file.path.with_file_name(KeptPath::new(path.name()).to_local()),
+                )
+                .await
+            }
+            None => fs::remove_file(&copy.path)
+                .map_err(|error| file_error(&copy.path, "remove", &error)),
+        }
     }
 
     /// Writes a track under the first of these paths that is free. Returns `None` unless it is whole.

@@ -5,6 +5,7 @@
 mod accounts;
 mod channels;
 pub mod folders;
+mod gaps;
 mod groups;
 mod merged;
 mod phones;

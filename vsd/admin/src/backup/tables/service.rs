@@ -20,6 +20,7 @@ use super::{
     accounts::Accounts,
     channels::Channels,
     folders::FolderRules,
+    gaps::Gaps,
     groups::Groups,
     merged::MergedTable,
     phones::{Receipts, SentNames},
@@ -33,7 +34,7 @@ use super::{
 use crate::backup::names::parse_id;
 
 /// In the order in which they are restored: each table comes after those that its rows refer to.
-const TABLES: [&dyn Table; 14] = [
+const TABLES: [&dyn Table; 15] = [
     &Accounts,
     &Groups,
     &FolderRules,
@@ -48,6 +49,7 @@ const TABLES: [&dyn Table; 14] = [
     &RemovedSources,
     &SentNames,
     &Receipts,
+    &Gaps,
 ];
 
 pub(crate) fn describe_all() -> Vec<v1::BackupTable> {

@@ -16,6 +16,7 @@ use super::{
 #[derive(Debug)]
 struct Subfolder<'a> {
     videos: usize,
+    files: usize,
     cover: Option<&'a VideoSummary>,
     content: Content<'a>,
     /// The rank of the subfolder's first video in the requested order.
@@ -24,7 +25,7 @@ struct Subfolder<'a> {
 
 impl Subfolder<'_> {
     const EMPTY: Self =
-        Self { videos: 0, cover: None, content: Content::Nothing, rank: Rank::Unknown };
+        Self { videos: 0, files: 0, cover: None, content: Content::Nothing, rank: Rank::Unknown };
 }
 
 /// What a folder has beside extras.
@@ -62,33 +63,46 @@ fn is_same_title(a: &VideoSummary, b: &VideoSummary) -> bool {
 }
 
 impl<'a> Listings<'a> {
+    fn folders_with_files(self, top: &FolderPath) -> impl Iterator<Item = (&'a FolderPath, usize)> {
+        self.catalog.loose_files.folders_for(self.file_reader, top)
+    }
+
     /// The folder that a typed path means: itself, or else the only one that differs from it just in
-    /// case or Unicode form. `None` if the caller sees no video there.
+    /// case or Unicode form. `None` if the caller sees nothing there.
     #[must_use]
     pub fn find_folder(&self, typed: &FolderPath) -> Option<FolderPath> {
         let mut inside = self.catalog.by_folder(typed).flat_map(|(_, videos)| videos);
-        if typed.is_top() || inside.any(|video| self.shows(video)) {
+        if typed.is_top()
+            || inside.any(|video| self.shows(video))
+            || self.folders_with_files(typed).next().is_some()
+        {
             return Some(typed.clone());
         }
 
         let depth = typed.names().count();
         let wanted = fold(typed.as_str());
-        let mut found = self
-            .videos()
-            .map(|video| video.folder.names().take(depth).collect::<Vec<_>>().join("/"))
+        let top = FolderPath::default();
+        let with_videos = self
+            .catalog
+            .by_folder(&top)
+            .filter_map(|(folder, mut videos)| videos.any(|it| self.shows(it)).then_some(folder));
+        let mut found = with_videos
+            .chain(self.folders_with_files(&top).map(|(folder, _)| folder))
+            .map(|folder| folder.names().take(depth).collect::<Vec<_>>().join("/"))
             .filter(|path| fold(path) == wanted);
         let first = found.next()?;
         found.all(|other| other == first).then(|| FolderPath::of_tag(&first))
     }
 
-    /// The folder with exactly this path. `None` if the caller sees no video in it or below it.
+    /// The folder with exactly this path. `None` if the caller sees nothing in it or below it.
     #[must_use]
     pub fn folder(self, path: &FolderPath) -> Option<FolderSummary> {
         let mut folder = Subfolder::EMPTY;
         for video in self.videos_below(path) {
             self.count_in(&mut folder, video, Order::Name);
         }
-        (folder.videos > 0).then(|| self.summarise(path.clone(), &folder))
+        folder.files = self.folders_with_files(path).map(|(_, count)| count).sum();
+        (folder.videos + folder.files > 0).then(|| self.summarise(path.clone(), &folder))
     }
 
     /// The paths of all folders, with those that have only subfolders.
@@ -209,6 +223,13 @@ impl<'a> Listings<'a> {
             let videos = below.flat_map(|(_, videos)| videos.rev());
             videos.filter(|video| self.shows(video)).for_each(&mut count_in);
         }
+
+        for (folder, files) in self.folders_with_files(path) {
+            let name = path.way_to(folder).and_then(|way| way.split('/').next());
+            if let Some(name) = name.filter(|name| !name.is_empty()) {
+                subfolders.entry(name).or_insert(Subfolder::EMPTY).files += files;
+            }
+        }
         subfolders
     }
 
@@ -237,6 +258,7 @@ impl<'a> Listings<'a> {
 
         FolderSummary {
             videos: subfolder.videos,
+            files: subfolder.files,
             cover: subfolder.cover.map(|video| video.id),
             film: film.map(|video| video.id),
             series: series.and_then(|name| self.series(name)),

@@ -1,6 +1,7 @@
-//! Finds the videos and packs that hold a [kept file](vs_library::kept), by its folder, its name or its content.
+//! Finds the videos and packs that hold a [kept file](vs_library::kept), by its name or its content.
 //!
-//! The index has hashes, so whoever uses it compares the records that it names.
+//! The index has hashes, so whoever uses it compares the records that it names. Only the files that are not in the table of
+//! files yet are indexed by their folders too.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -11,7 +12,7 @@ use uuid::Uuid;
 use vs_core::{hash::Hash, id::VideoId};
 use vs_library::{
     folder::FolderPath,
-    kept::{Content, KeptFile, tree::unnumbered},
+    kept::{Content, KeptFile, numbering::unnumbered},
 };
 use vsd_core_state::meta::table::VideoRecord;
 
@@ -19,6 +20,7 @@ use super::{copy_index::CopyIndex, video::ContentKey};
 
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct KeptIndex {
+    /// The files that are not recorded yet.
     by_folder: BTreeMap<FolderPath, BTreeSet<(NameKey, VideoId)>>,
     by_name: BTreeSet<(NameKey, VideoId)>,
     /// Only the parts of originals. Whole ones are in the catalog's own index of contents.
@@ -33,7 +35,8 @@ struct NameKey(u64);
 
 #[derive(Debug, PartialEq, Eq)]
 struct FileKeys {
-    folder: FolderPath,
+    /// `None` once the file is recorded.
+    folder: Option<FolderPath>,
     name: NameKey,
     content: Option<ContentKey>,
 }
@@ -57,6 +60,7 @@ impl FileKeys {
             Content::Part(extent) => (file.path.folder(), Some(ContentKey::of(extent.sha256))),
             Content::EmptyFolder => (FolderPath::of_tag(file.path.as_str()), None),
         };
+        let folder = file.version.is_none().then_some(folder);
         Self { folder, name: NameKey::of(file.path.name()), content }
     }
 }
@@ -65,7 +69,9 @@ impl KeptIndex {
     pub(super) fn insert(&mut self, record: &VideoRecord) {
         let keys: Box<[_]> = record.uploaded_files().iter().map(FileKeys::of).collect();
         for FileKeys { folder, name, content } in &keys {
-            self.by_folder.entry(folder.clone()).or_default().insert((*name, record.id));
+            if let Some(folder) = folder {
+                self.by_folder.entry(folder.clone()).or_default().insert((*name, record.id));
+            }
             self.by_name.insert((*name, record.id));
             if let Some(content) = content {
                 self.by_content.remove(*content, record.id);
@@ -77,7 +83,9 @@ impl KeptIndex {
 
     pub(super) fn remove(&mut self, id: VideoId) {
         for FileKeys { folder, name, content } in self.keys.remove(&id).unwrap_or_default() {
-            if let Some(files) = self.by_folder.get_mut(&folder) {
+            if let Some(folder) = folder
+                && let Some(files) = self.by_folder.get_mut(&folder)
+            {
                 files.remove(&(name, id));
                 if files.is_empty() {
                     self.by_folder.remove(&folder);
@@ -90,6 +98,12 @@ impl KeptIndex {
         }
     }
 
+    /// Whether any file is not in the table of files yet.
+    #[must_use]
+    pub fn has_unrecorded(&self) -> bool {
+        !self.by_folder.is_empty()
+    }
+
     /// Lists the holders of parts with this hash.
     pub fn with_part(&self, sha256: Hash) -> impl Iterator<Item = VideoId> {
         self.by_content.all_with(ContentKey::of(sha256))
@@ -100,19 +114,23 @@ impl KeptIndex {
         NameKey::of(name).holders_in(&self.by_name)
     }
 
-    /// Lists the holders of the files that compete for a name in one folder.
-    pub fn with_name_in(&self, folder: &FolderPath, name: &str) -> impl Iterator<Item = VideoId> {
+    /// Lists the holders of the unrecorded files that compete for a name in one folder.
+    pub fn unrecorded_named(
+        &self,
+        folder: &FolderPath,
+        name: &str,
+    ) -> impl Iterator<Item = VideoId> {
         let name = NameKey::of(name);
         self.by_folder.get(folder).into_iter().flat_map(move |files| name.holders_in(files))
     }
 
-    /// Lists the holders of the files in one folder. A holder may come several times.
-    pub fn holders_in(&self, folder: &FolderPath) -> impl Iterator<Item = VideoId> {
+    /// Lists the holders of the unrecorded files in one folder. A holder may come several times.
+    pub fn unrecorded_in(&self, folder: &FolderPath) -> impl Iterator<Item = VideoId> {
         self.by_folder.get(folder).into_iter().flatten().map(|(_, id)| *id)
     }
 
-    /// Lists a folder and those below it, each with the holders of its own files. A holder may come several times.
-    pub fn within(
+    /// Lists a folder and those below it, each with the holders of its unrecorded files. A holder may come several times.
+    pub fn unrecorded_within(
         &self,
         top: &FolderPath,
     ) -> impl Iterator<Item = (&FolderPath, impl Iterator<Item = VideoId>)> {

@@ -33,6 +33,8 @@ pub struct Listings<'a> {
     /// The caller, if the lists are for a page. A page shows equal files as one tile, and an
     /// unplayable video only to those who can fix it.
     pub page_viewer: Option<&'a Caller>,
+    /// The caller, if the folders that have only its photos and other files are listed too.
+    pub file_reader: Option<&'a Caller>,
 }
 
 impl<'a> Listings<'a> {

@@ -16,6 +16,7 @@ mod fuzzy_search;
 pub mod kept_index;
 mod limit_index;
 pub mod listings;
+mod loose_files;
 mod order;
 mod pager;
 mod ranked_search;

@@ -38,6 +38,8 @@ pub struct FolderSummary {
     pub path: FolderPath,
     /// In it and below it.
     pub videos: usize,
+    /// The files in it and below it that belong to no video.
+    pub files: usize,
     /// The video whose poster stands for it: the first by name that has a picture and is no extra.
     pub cover: Option<VideoId>,
     /// The film that it has, if it has nothing else but editions and extras.

@@ -36,6 +36,7 @@ use super::{
     copy_index::CopyIndex,
     kept_index::KeptIndex,
     limit_index::LimitIndex,
+    loose_files::LooseFiles,
     searchable::WordMatcher,
     title_index::TitleIndex,
     video::{ContentKey, FootageWords, ListKey, VideoSummary, WorkKey},
@@ -59,6 +60,7 @@ pub struct Catalog {
     /// Packs are in no list, so they are apart from the videos.
     packs: BTreeMap<VideoId, PackSummary>,
     pub kept: KeptIndex,
+    pub(super) loose_files: LooseFiles,
     assets: BTreeMap<AssetId, AssetRow>,
     /// The rows of `assets` that do not play. They are few, so a list can look each of its videos up here.
     unready_assets: BTreeSet<AssetId>,
@@ -74,7 +76,6 @@ pub struct PackSummary {
     pub trashed_at: Option<ClusterTime>,
     pub folder: FolderPath,
     pub owner: Option<AccountId>,
-    pub position: ListPosition,
 }
 
 /// The summary comes from the record of the asset, and the usage from those of its videos. They may
@@ -281,8 +282,14 @@ impl Catalog {
         self.videos().filter(is_alike).map(|video| video.id).collect()
     }
 
+    /// Whether any account has a file directly in a folder that belongs to no video.
+    #[must_use]
+    pub fn has_loose_files_in(&self, folder: &FolderPath) -> bool {
+        self.loose_files.has_any_in(folder)
+    }
+
     /// The videos that are directly in a folder or in one below it, newest first within each.
-    pub(super) fn by_folder<'a>(
+    pub fn by_folder<'a>(
         &'a self,
         top: &FolderPath,
     ) -> impl Iterator<Item = (&'a FolderPath, impl DoubleEndedIterator<Item = &'a VideoSummary>)>
@@ -402,6 +409,7 @@ impl Catalog {
     fn set_video(&mut self, id: VideoId, record: Option<&VideoRecord>) {
         // Take back what the old record has added, then add the new one.
         self.kept.remove(id);
+        self.loose_files.remove(id);
         if let Some(old) = self.packs.remove(&id) {
             self.trash.remove(&(old.trashed_at.unwrap_or_default(), id));
             self.change_asset(old.asset, |row| *row.usage.count_of(old.trashed_at) -= 1);
@@ -440,10 +448,10 @@ impl Catalog {
             trashed_at: record.trashed.map(|trashed| trashed.at),
             folder: record.folder(),
             owner: record.access.owner,
-            position: record.position(),
         };
 
         self.kept.insert(record);
+        self.loose_files.insert(record);
         self.trash.extend(pack.trashed_at.map(|at| (at, pack.id)));
         self.change_asset(pack.asset, |row| *row.usage.count_of(pack.trashed_at) += 1);
         self.packs.insert(pack.id, pack);

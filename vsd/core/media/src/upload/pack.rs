@@ -48,7 +48,7 @@ pub(super) async fn index_pack(
             }),
             EntryKind::EmptyFolder => Content::EmptyFolder,
         };
-        kept.files.push(KeptFile { path: entry.path, modified_ms: entry.modified_ms, content });
+        kept.files.push(KeptFile::new(entry.path, entry.modified_ms, content));
         if let Err(failure) = kept.check() {
             return Ok(Err(invalid(failure.what)));
         }

@@ -27,7 +27,9 @@ use super::{
         dirs::Dirs,
         erasure::Erasure,
         events::Events,
+        files::{Files, RemovedFiles},
         folders::Folders,
+        gaps::Gaps,
         groups::Groups,
         jobs::Jobs,
         journal::{Bounds, Journal},
@@ -76,7 +78,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 70] = [
+const TABLES: [(u8, CheckRecord); 73] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -89,6 +91,9 @@ const TABLES: [(u8, CheckRecord); 70] = [
     table_check::<ByFileName>(),
     table_check::<UploadedAgain>(),
     table_check::<PacksOfVideo>(),
+    table_check::<Files>(),
+    table_check::<RemovedFiles>(),
+    table_check::<Gaps>(),
     table_check::<Assets>(),
     (Parts::TAG, check_part),
     table_check::<MisplacedRows>(),

@@ -40,6 +40,10 @@
 //! | `13` | [`table::videos`], by age | inverted log index and wall time, video | - |
 //! | `14` | [`table::videos`], by file name | SHA-256 of the name, video | - |
 //! | `15` | [`table::videos`], uploaded again | - | video |
+//! | `16` | [`table::videos`], packs of a video | video, pack | - |
+//! | `17` | [`table::files`] | folder, name, whether replaced, holder, offset | [`FileRow`](table::files::FileRow) |
+//! | `18` | [`table::files`], holders of removed files | video or pack | when the last was removed |
+//! | `19` | [`table::gaps`] | folder, owner | [`Gap`](table::gaps::Gap) |
 //! | `20` | [`table::assets`] | asset | [`AssetRecord`](table::AssetRecord) |
 //! | `21` | [`table::parts`] | asset, version, ballot, track, number | the encoded part |
 //! | `22` | [`table::parts`], misplaced replicas | asset, chunk, node, handoff node or 0 | - |
@@ -122,6 +126,7 @@ pub use crate::meta::command::access::{
 };
 pub use crate::meta::command::channel::ChannelCommand;
 pub use crate::meta::command::events::EventsCommand;
+pub use crate::meta::command::files::{FileChange, FilesCommand, PathUploader};
 pub use crate::meta::command::library::{ContentReplacement, LibraryCommand};
 pub use crate::meta::command::live::{
     ChatCommand, NewStream, StoredSlice, StreamCommand, TrackSlice,

@@ -41,7 +41,7 @@ pub(crate) fn key<F: TableDef>(id: &impl KeyPart) -> Vec<u8> {
 }
 
 /// The first key after all that begin with `prefix`. Tags are below 0xff, so there is one.
-fn prefix_end(prefix: &[u8]) -> Vec<u8> {
+pub(crate) fn prefix_end(prefix: &[u8]) -> Vec<u8> {
     let mut end = prefix.to_vec();
     while end.pop_if(|last| *last == u8::MAX).is_some() {}
     if let Some(last) = end.last_mut() {

@@ -1,10 +1,12 @@
 // Keeps the paths of a batch's videos and the files around them, once the videos are stored.
 
-import { counted, need, RETRY_MS, sleep } from '../dom.js';
+import { counted, need, sleep } from '../dom.js';
 import { markFailed, markStored } from './batches.js';
+import { describe } from './cards.js';
 import { isReadable, keyOf, UNREADABLE } from './files.js';
 import { sendPiece } from './pieces.js';
-import { asSentence, LOGGED_OUT, Refusal, request } from './requests.js';
+import { asSentence, request } from './requests.js';
+import { post, untilDone } from './retries.js';
 import { ENDED_STATES } from './transfer.js';
 
 /** @import { Chosen, Group } from './files.js' */
@@ -16,6 +18,8 @@ const POLL_MS = 50;
 /** All batches since the page was loaded. */
 const files = { waiting: 0, kept: 0, lost: 0 };
 let namingFailure = '';
+/** @type {string[]} What the library has said about the stored files. */
+const notices = [];
 
 function showStatus() {
   need('#kept', HTMLElement).textContent = [
@@ -23,6 +27,7 @@ function showStatus() {
     files.waiting > 0 && `${counted(files.waiting, 'other file')} to go. Keep your files.`,
     files.lost > 0 && `${counted(files.lost, 'other file')} not kept.`,
     namingFailure,
+    ...notices,
   ]
     .filter(Boolean)
     .join(' ');
@@ -39,13 +44,14 @@ export function announce(groups) {
  * @param {Group[]} groups Those that were announced.
  * @param {(video: Chosen) => Transfer | undefined} transferOf
  * @param {(file: Chosen) => string} folderFor The folder of the library that a file's path is below.
+ * @param {(file: Chosen) => string} pathOf Its path below that folder.
  */
-export async function keepFiles(videos, groups, transferOf, folderFor) {
+export async function keepFiles(videos, groups, transferOf, folderFor, pathOf) {
   /** @param {Chosen} video */
   const storedAs = (video) => transferOf(video)?.video;
 
   if (groups.length > 0 || videos.some(({ path }) => path.includes('/'))) {
-    await nameVideos(videos, storedAs, folderFor).catch((error) => {
+    await nameVideos(videos, storedAs, folderFor, pathOf).catch((error) => {
       namingFailure = `The paths of the videos were not saved. ${sentenceOf(error)}.`;
       showStatus();
     });
@@ -64,7 +70,7 @@ export async function keepFiles(videos, groups, transferOf, folderFor) {
     const hasUnreadableVideo = group.videos.some((video) => transferOf(video)?.isUnreadable);
     const isOrphaned = group.videos.length > 0 && stored.length === 0 && !hasUnreadableVideo;
     if (isOrphaned) noteLost(group.files, 'The video that they belong to is not stored');
-    else await sendPacks(description, group.files);
+    else await sendPacks(description, group.files, pathOf);
   }
 }
 
@@ -97,14 +103,15 @@ function sentenceOf(error) {
  * @param {Chosen[]} videos
  * @param {(video: Chosen) => Transfer['video']} storedAs
  * @param {(video: Chosen) => string} folderFor
+ * @param {(video: Chosen) => string} pathOf
  */
-async function nameVideos(videos, storedAs, folderFor) {
+async function nameVideos(videos, storedAs, folderFor, pathOf) {
   const own = videos.filter((video) => storedAs(video)?.isOwn);
 
   for (const [folder, inFolder] of Map.groupBy(own, folderFor)) {
     const names = inFolder.map((video) => ({
       video: storedAs(video)?.id,
-      path: video.path,
+      path: pathOf(video),
       modified_ms: Math.max(video.file.lastModified, 0),
     }));
 
@@ -119,13 +126,14 @@ async function nameVideos(videos, storedAs, folderFor) {
  *
  * @param {object} description What the library has to know of the files.
  * @param {Chosen[]} chosen
+ * @param {(file: Chosen) => string} pathOf
  */
-async function sendPacks(description, chosen) {
+async function sendPacks(description, chosen, pathOf) {
   let rest = chosen;
 
   while (rest.length > 0) {
     try {
-      const taken = await sendPack(description, rest);
+      const taken = await sendPack(description, rest, pathOf);
       noteKept(rest.slice(0, taken));
       rest = rest.slice(taken);
     } catch (error) {
@@ -149,14 +157,11 @@ async function findUnreadable(chosen) {
 /**
  * @param {object} description
  * @param {Chosen[]} chosen
+ * @param {(file: Chosen) => string} pathOf
  * @returns {Promise<number>} How many of the first files are stored now.
  */
-async function sendPack(description, chosen) {
-  const listed = chosen.map(({ file, path }) => ({
-    path,
-    bytes: file.size,
-    modified_ms: Math.max(file.lastModified, 0),
-  }));
+async function sendPack(description, chosen, pathOf) {
+  const listed = chosen.map((file) => ({ ...describe(file), path: pathOf(file) }));
   const answer = await post('/upload/packs', { ...description, files: listed });
 
   /** @type {{url: string, before: string[], end: string}} */
@@ -182,6 +187,7 @@ async function sendPack(description, chosen) {
   });
 
   if (session.state !== 'ready') throw new Error(session.error ?? 'The upload was cancelled');
+  notices.push(...session.notices.map((notice) => `${asSentence(notice)}.`));
   return taken.length;
 }
 
@@ -202,32 +208,3 @@ async function sendRest(url, pack, contents, durable) {
 
 /** @param {string} base64 */
 const decoded = (base64) => Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0));
-
-/**
- * @param {string} url
- * @param {object} body
- */
-function post(url, body) {
-  const headers = { 'Content-Type': 'application/json' };
-  return untilDone(() => request(url, { method: 'POST', headers, body: JSON.stringify(body) }));
-}
-
-/**
- * Repeats a step until it has a result, also after every failure that may pass.
- *
- * @template T
- * @param {() => Promise<T | undefined>} step
- * @returns {Promise<T>}
- */
-async function untilDone(step) {
-  for (;;) {
-    try {
-      const result = await step();
-      if (result !== undefined) return result;
-    } catch (error) {
-      const isFinal = error instanceof Refusal && !error.mayPass && error.status !== LOGGED_OUT;
-      if (isFinal || error instanceof DOMException) throw error;
-      await sleep(RETRY_MS);
-    }
-  }
-}

@@ -2,6 +2,7 @@
 
 import { counted, need, RETRY_MS, sleep } from '../dom.js';
 import { rememberBatch, unfinishedBatches } from './batches.js';
+import { placeCards } from './cards.js';
 import {
   FILES_MAX,
   folderOf,
@@ -22,6 +23,8 @@ import { keepAwake } from './wake-lock.js';
 
 /** @import { Batch, FileState } from './batches.js' */
 /** @import { Chosen, ChosenVideo, Group, Plan } from './files.js' */
+
+/** @typedef {(file: Chosen) => string} PathOf Gives the path of a file below its folder in the library. */
 
 const NAMED_MAX = 3;
 /** The fields that a resumed batch keeps. */
@@ -244,31 +247,31 @@ function transferFor(key) {
 /**
  * @param {ChosenVideo} video
  * @param {Record<string, string>} typed
+ * @param {Promise<PathOf>} placed
  */
-function enqueue(video, typed) {
+function enqueue(video, typed, placed) {
   /** @param {string} below */
   const inLibrary = (below) => [typed.folder.trim(), below].filter(Boolean).join('/');
   const below = folderOf(video.path);
   const { name, lastModified } = video.file;
   const { all_files: _ofPage, ...ofVideo } = typed;
-  const fields = {
-    ...ofVideo,
-    folder: inLibrary(below),
-    filename: name,
-    modified_ms: String(lastModified),
-  };
+  const fields = { ...ofVideo, filename: name, modified_ms: String(lastModified) };
 
   // A file that is chosen again while it is under way must not be sent twice at once.
   const isUnderWay = transfers.get(keyOf(video))?.hasEnded === false;
   const turn = new Turn(queue, video.file.size);
   const transfer = transferFor(keyOf(video));
   transfer.row.toggleAttribute('data-chosen', true);
-  if (below) transfer.row.dataset.folder = fields.folder;
+  if (below) transfer.row.dataset.folder = inLibrary(below);
   unsent += 1;
   keepAwake(true);
 
-  const uploaded = (isUnderWay ? turn.due : turn.maySend)
-    .then(() => transfer.upload(video, fields, turn))
+  const uploaded = Promise.all([placed, isUnderWay ? turn.due : turn.maySend])
+    .then(([pathOf]) => {
+      const folder = inLibrary(folderOf(pathOf(video)));
+      if (below) transfer.row.dataset.folder = folder;
+      return transfer.upload(video, { ...fields, folder }, turn);
+    })
     .finally(turn.markSent);
   queue = queue.then(async () => {
     const isNew = await uploaded;
@@ -336,14 +339,21 @@ function beginBatches(typed) {
  * @param {ChosenVideo[]} videos
  * @param {Group[]} groups
  * @param {(file: Chosen) => string} folderFor
+ * @param {Promise<PathOf>} placed
  */
-function enqueueOtherFiles(videos, groups, folderFor) {
+function enqueueOtherFiles(videos, groups, folderFor, placed) {
   announce(groups);
   unsent += 1;
   keepAwake(true);
 
   queue = queue.then(async () => {
-    await keepFiles(videos, groups, (video) => transfers.get(keyOf(video)), folderFor);
+    await keepFiles(
+      videos,
+      groups,
+      (video) => transfers.get(keyOf(video)),
+      folderFor,
+      await placed,
+    );
     unsent -= 1;
     keepAwake(unsent > 0);
   });
@@ -355,6 +365,28 @@ function offerFolder(name) {
   Object.assign(need('#uploaded', HTMLAnchorElement), { href, hidden: !name });
 }
 
+/**
+ * A card can be told from another only once that is stored, so a batch with folders waits for the earlier ones.
+ *
+ * @param {Plan} sorted
+ * @param {(file: Chosen) => string} folderFor
+ * @returns {Promise<PathOf>}
+ */
+async function placeAfterEarlierBatches(sorted, folderFor) {
+  if (sorted.groups.length > 0 || sorted.videos.some(({ path }) => path.includes('/'))) await queue;
+
+  try {
+    const { pathOf, moved } = await placeCards(sorted, folderFor);
+    if (moved.length > 0)
+      need('#cards', HTMLElement).textContent =
+        `The folder has another card, so this one goes to ${moved.join(', ')}.`;
+    return pathOf;
+  } catch {
+    // What the library refuses here, such as the name of the folder, it also refuses for each file, whose row shows why.
+    return ({ path }) => path;
+  }
+}
+
 /** @param {SubmitEvent} event */
 function uploadBatch(event) {
   event.preventDefault();
@@ -362,8 +394,11 @@ function uploadBatch(event) {
   localStorage.setItem(FOLDER_KEY, typed.folder);
 
   const fieldsFor = beginBatches(typed);
-  for (const video of batch.videos) enqueue(video, fieldsFor(video));
-  enqueueOtherFiles(batch.videos, batch.groups, (file) => fieldsFor(file).folder.trim());
+  /** @param {Chosen} file */
+  const folderFor = (file) => fieldsFor(file).folder.trim();
+  const placed = placeAfterEarlierBatches(batch, folderFor);
+  for (const video of batch.videos) enqueue(video, fieldsFor(video), placed);
+  enqueueOtherFiles(batch.videos, batch.groups, folderFor, placed);
   tally();
 
   // The folder, the tags and "private" stay as they are for the next batch.

@@ -18,6 +18,7 @@ use vsd_base::{
 use vsd_core_state::meta::table::Scope;
 
 use super::{
+    files,
     read::read_list,
     series, timeline,
     wall::{ORDERS, Wall, WallView},
@@ -147,6 +148,12 @@ impl List<'_> {
         let may_edit =
             may_upload && gateway.library().may_change_folder(&call.caller, &folder).await?;
 
+        let is_last_page = listed.next_offset(place.from).is_none();
+        let mut loose_files = Vec::new();
+        if shelf == Shelf::Folder && is_last_page {
+            loose_files = gateway.library().loose_files(&call.caller, &folder).await?;
+        }
+
         let content = html! {
             @if !folder.is_top() { (way_to(&folder)) }
             .heading {
@@ -157,7 +164,8 @@ impl List<'_> {
             }
             (seen_by::placements(&audiences))
             (cards.of_list(&listed))
-            @if listed.entries.is_empty() { p.empty { "There is nothing here yet." } }
+            @if listed.entries.is_empty() && loose_files.is_empty() { p.empty { "There is nothing here yet." } }
+            (files::list(loose_files))
             (more_button(listed.next_offset(place.from).map(url)))
         };
         Ok(Frame::titled(title).around(call, content))

@@ -1,5 +1,6 @@
 //! The pages that list videos.
 
+mod files;
 pub(super) mod film;
 mod hero;
 pub(super) mod library;

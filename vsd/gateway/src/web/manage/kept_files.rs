@@ -7,9 +7,13 @@ use axum::{
 use maud::{Html, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use vs_core::unit::human_bytes;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    unit::human_bytes,
+};
 use vs_library::kept::{Extent, path::KeptPath};
-use vs_wire::v1;
+use vs_wire::v1::{self, Consistency};
 use vsd_base::{
     call::Call,
     http::{
@@ -54,8 +58,8 @@ fn line_of(video: &str, file: &v1::StoredFile, extent: Extent) -> Html {
     html! {
         li {
             a href={ "/videos/" (video) "/files/" (extent.sha256) } title=(path) { bdi { (name) } }
-            span.muted { (human_bytes(extent.bytes)) }
-            @if file.is_in_pack {
+            span.muted { (human_bytes(extent.bytes)) @if file.is_earlier { ", earlier version" } }
+            @if file.is_in_pack && !file.is_earlier {
                 form method="post" action={ "/edit/" (video) "/remove-file" } {
                     (hidden_fields(&form))
                     button aria-label={ "Remove " (name) } { "Remove" }
@@ -82,8 +86,19 @@ pub(crate) async fn remove(
         return Ok(question.ask(&call, &KeptFileForm { confirmed: true, ..form }));
     }
 
-    let sha256 =
+    let sha256: Hash =
         form.sha256.parse().map_err(|_| invalid("`sha256` must be 64 hexadecimal digits"))?;
-    gateway.clipper().remove_kept_file(&call, &video, sha256).await?;
+    let mut files =
+        gateway.library().detail(&call.caller, &video, Consistency::Linearizable).await?.files;
+    files.retain(|file| {
+        let has_hash =
+            file.extent.as_ref().is_some_and(|extent| Extent::from(extent).sha256 == sha256);
+        has_hash && file.is_in_pack && !file.is_earlier
+    });
+    if files.is_empty() {
+        return Err(Failure::new(ErrorCode::NotFound, "the video no longer has this file").into());
+    }
+
+    gateway.library().remove_files_of_packs(&call, &files).await?;
     Ok(Redirect::to(back).into_response())
 }

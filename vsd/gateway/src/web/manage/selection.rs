@@ -29,6 +29,7 @@ use crate::{
         folder_field::folder_field,
         forms::{Fields, Question, buttons, hidden_fields},
         frame::Frame,
+        other_folders,
         related::RelatedQuestion,
         urls::{DUPLICATES_PAGE, changed_folder_page, on_this_site},
     },
@@ -244,6 +245,15 @@ async fn check_one(
 }
 
 async fn change(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply {
+    if selection.action == Action::Trash && !selection.confirmed && selection.with_related.is_none()
+    {
+        let confirmed = &Selection { confirmed: true, ..selection.clone() };
+        if let Some(question) =
+            other_folders::ask(gateway, call, &selection.video, &selection.back, confirmed).await?
+        {
+            return Ok(question);
+        }
+    }
     if selection.action == Action::Trash
         && selection.back.starts_with(DUPLICATES_PAGE)
         && let [id] = selection.video.as_slice()

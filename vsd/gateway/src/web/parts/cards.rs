@@ -321,7 +321,7 @@ impl<'a> Cards<'a> {
         Card {
             url: urls::folder_page_for(self.call, &path),
             title: path.name().to_owned(),
-            second_line: format!("Folder · {}", counted(folder.videos, "video")),
+            second_line: format!("Folder · {}", folder.counts()),
             picture: self.picture(&folder.cover, PictureRole::Still),
             overlay: Html::default(),
             is_watched: false,

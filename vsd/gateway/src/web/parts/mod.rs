@@ -8,6 +8,7 @@ pub(crate) mod folder_field;
 pub(super) mod forms;
 pub(super) mod frame;
 pub(super) mod keep_buttons;
+pub(super) mod other_folders;
 pub(crate) mod related;
 pub(super) mod seen_by;
 pub(super) mod selection_bar;

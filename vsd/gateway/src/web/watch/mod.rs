@@ -35,6 +35,7 @@ use vsd_library::videos::change::{Change, Edit};
 use super::parts::{
     forms::Fields,
     frame::Frame,
+    other_folders,
     related::RelatedQuestion,
     share_link::{oembed_link, preview},
     urls::{self, ClipList},
@@ -153,6 +154,9 @@ pub(crate) struct PageForm {
     revision: u64,
     /// Whether copies, parts and extras are meant too. Without it, a page asks before it trashes them.
     with_related: Option<bool>,
+    /// Whether the user has agreed to trash a video that other uploaded folders contain.
+    #[serde(default)]
+    confirmed: bool,
 }
 
 pub(crate) async fn change(
@@ -162,6 +166,16 @@ pub(crate) async fn change(
     Fields(form): Fields<PageForm>,
 ) -> Reply {
     if form.action == "trash" && form.with_related.is_none() {
+        let back = &urls::watch_page(&call, &name);
+        let confirmed = &[("action", "trash"), ("confirmed", "true")];
+        if !form.confirmed
+            && let Some(question) =
+                other_folders::ask(&gateway, &call, std::slice::from_ref(&name), back, confirmed)
+                    .await?
+        {
+            return Ok(question);
+        }
+
         let related =
             &gateway.library().list_related(&call.caller, std::slice::from_ref(&name)).await?;
         if !related.is_empty() {
@@ -170,7 +184,7 @@ pub(crate) async fn change(
                 consequence: None,
                 chosen: 1,
                 related,
-                back: &urls::watch_page(&call, &name),
+                back,
             };
             return Ok(question.ask(&call, &[("action", "trash")]));
         }

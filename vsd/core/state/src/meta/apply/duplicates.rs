@@ -264,8 +264,9 @@ impl ApplyContext<'_, '_> {
             video.access.viewers.get_or_insert_with(|| confinement.viewers());
         }
         if video.is_pack() {
-            self.add_pack(video)?;
+            self.add_pack(video, upload)?;
         } else {
+            self.record_uploaded(&mut video, upload)?;
             self.add_video(&video)?;
         }
         Ok(upload.video)

@@ -64,6 +64,7 @@ impl ApplyContext<'_, '_> {
             }
             LibraryCommand::RemnantsErase { remnants } => self.remnants_erase(remnants)?,
             LibraryCommand::ErasureEnd { index } => self.erasure_end(*index)?,
+            LibraryCommand::Files(command) => self.files_command(command)?,
             LibraryCommand::FilesNamed { names } => self.files_named(names)?,
             LibraryCommand::PackIndexed { upload, ballot, files } => {
                 self.pack_indexed(*upload, *ballot, files)?;

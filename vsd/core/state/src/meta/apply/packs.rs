@@ -1,19 +1,23 @@
 //! [Kept files](vs_library::kept): the names of videos, and the packs that follow their videos.
 //!
 //! Invariants:
-//! - The files of a pack are those that a node has read from its bytes, whatever its uploader has said.
+//! - The files of a pack are those that a node has read from its bytes. Its uploader can give only their paths and versions.
 //! - A pack goes to the trash with its last video, comes back with the first, and is purged with the last.
+
+use std::collections::BTreeMap;
 
 use vs_core::{
     id::{AssetId, Ballot, UploadId, VideoId},
     limit::PAGE_ITEMS_MAX,
 };
-use vs_library::kept::{KeptFile, KeptFiles, PACK_VIDEOS_MAX, PACKS_PER_VIDEO_MAX, Pack};
+use vs_library::kept::{
+    KeptFile, KeptFiles, PACK_VIDEOS_MAX, PACKS_PER_VIDEO_MAX, Pack, version::Version,
+};
 
 use super::context::{ApplyContext, ApplyError, check_count};
 use crate::meta::table::{
     Subject, UploadRecord, VideoRecord,
-    uploads::Uploads,
+    uploads::{PathRule, Uploads},
     videos::{self, Videos},
 };
 
@@ -45,7 +49,7 @@ impl ApplyContext<'_, '_> {
     ) -> Result<(), ApplyError> {
         let (mut upload, _) = self.require_upload_writer(id, ballot)?;
         if let Some(kept) = &mut upload.facts.kept {
-            kept.files = files.to_vec();
+            kept.files = with_given_paths(files, &kept.files, upload.listing.path);
             self.txn.put::<Uploads>(&id, &upload);
         }
         Ok(())
@@ -62,13 +66,17 @@ impl ApplyContext<'_, '_> {
         let uploaded = upload.to_video();
         let Some(new) = uploaded.pack() else { return Ok(None) };
         self.check_room_for_pack(&uploaded)?;
-        if upload.listing.is_restore {
+        // A pack that has only removed files is to take the place of another.
+        let is_successor = !uploaded.kept_files().is_empty()
+            && uploaded.kept_files().iter().all(KeptFile::is_removed);
+        if upload.listing.is_restore || is_successor {
             return Ok(None);
         }
 
         let can_join = |other: &VideoRecord| {
             other.access.owner == upload.access.owner
                 && other.pack().is_some_and(|old| are_joinable(old, new))
+                && has_paths_of(other, uploaded.kept_files(), upload.listing.path)
         };
         let Some(mut equal) =
             self.view().videos_of(asset, PAGE_ITEMS_MAX)?.into_iter().find(can_join)
@@ -97,12 +105,17 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Stores a new pack. One that has ended as a duplicate was not read, and gets the files of its equal.
-    pub(super) fn add_pack(&mut self, mut pack: VideoRecord) -> Result<(), ApplyError> {
+    pub(super) fn add_pack(
+        &mut self,
+        mut pack: VideoRecord,
+        upload: &UploadRecord,
+    ) -> Result<(), ApplyError> {
         if let Some(equal) = self.view().videos_of(pack.asset, 1)?.pop()
             && let Some(kept) = &mut pack.facts.kept
         {
-            kept.files = equal.kept_files().to_vec();
+            kept.files = with_given_paths(equal.kept_files(), &kept.files, upload.listing.path);
         }
+        self.record_uploaded(&mut pack, upload)?;
         videos::put(self.txn, &pack)?;
 
         // Its videos may have been removed while it was uploaded.
@@ -167,6 +180,39 @@ impl ApplyContext<'_, '_> {
         }
         Ok(())
     }
+}
+
+/// Returns the files that were read from a tar file, with the paths and the versions that the uploader has given for them.
+/// An upload without a rule gives none.
+fn with_given_paths(
+    read: &[KeptFile],
+    given: &[KeptFile],
+    rule: Option<PathRule>,
+) -> Vec<KeptFile> {
+    let given = if rule.is_some() { given } else { &[] };
+    let key_of = |file: &KeptFile| (file.packed_path().clone(), file.content.part_sha256());
+    let given = BTreeMap::from_iter(given.iter().map(|file| (key_of(file), file)));
+
+    let with_path = |read: &KeptFile| {
+        let mut file = KeptFile::new(read.packed_path().clone(), read.modified_ms, read.content);
+        if let Some(given) = given.get(&key_of(read)) {
+            file.move_to(given.path.clone(), true);
+            file.version = given.version;
+        }
+        file
+    };
+    read.iter().map(with_path).collect()
+}
+
+/// Whether a pack has its files where the upload of the same tar file would put them.
+fn has_paths_of(pack: &VideoRecord, given: &[KeptFile], rule: Option<PathRule>) -> bool {
+    let uploaded = with_given_paths(pack.kept_files(), given, rule);
+    pack.kept_files().iter().zip(uploaded).all(|(old, new)| match new.version {
+        Some(_) => *old == new,
+        // An export that is read back twice leaves the files where they are.
+        None if rule == Some(PathRule::Beside) => true,
+        None => old.path == new.path && old.version.is_none_or(Version::is_current),
+    })
 }
 
 fn are_joinable(old: &Pack, new: &Pack) -> bool {

@@ -125,6 +125,7 @@ impl ApplyContext<'_, '_> {
         video.views = video.views.max(restored.views);
         video.viewed_ms = video.viewed_ms.max(restored.viewed_ms);
         self.restore_days(video.id, &restored.days)?;
+        self.record_restored(&mut video)?;
 
         videos::put(self.txn, &video)?;
         Ok(self.event(EventKind::VideoEdited { video: video.id })?)

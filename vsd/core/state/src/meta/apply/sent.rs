@@ -1,7 +1,10 @@
 //! Notes the names that clients of WebDAV send, and the receipts of routine uploads.
 
 use vs_core::{id::VideoId, limit::PAGE_ITEMS_MAX};
-use vs_library::folder::FolderPath;
+use vs_library::{
+    folder::FolderPath,
+    kept::{KeptFile, version::UploadedAs},
+};
 
 use super::{
     context::{ApplyContext, ApplyError, check_count, check_text},
@@ -174,6 +177,19 @@ impl ApplyContext<'_, '_> {
         video.title.clone_from(&name.title);
         video.facts.date_clues = Some(name.clues);
         self.store_video_change(video, EventKind::VideoEdited { video: id })?;
-        self.move_video(self.require_video(id)?, &name.folder)
+        self.move_video(self.require_video(id)?, &name.folder)?;
+
+        // The temporary name was no path of an upload.
+        let video = self.require_video(id)?;
+        match (video.kept_files(), video.own_file()) {
+            ([sent], Some(named))
+                if sent.version.is_some_and(|it| it.uploaded_as == UploadedAs::SingleVideo) =>
+            {
+                let new_path =
+                    |file: &KeptFile| (file.path != named.path).then(|| named.path.clone());
+                self.change_holder(id, |this, video| this.move_files(video, new_path))
+            }
+            _ => Ok(()),
+        }
     }
 }

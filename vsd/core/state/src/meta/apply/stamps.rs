@@ -439,6 +439,10 @@ fn change_of_video(old: VideoRecord, mut new: VideoRecord) -> RowChange {
 
     // Views, repairs and derived ages change these without anybody editing the video.
     new.facts.peak_viewers = old.facts.peak_viewers;
+    // Neither does the migration that records its files, nor the upload of a later version of one.
+    if new.facts.kept.as_ref().is_some_and(|kept| kept.is_recorded()) {
+        new.facts.kept.clone_from(&old.facts.kept);
+    }
     let edited = VideoRecord {
         asset: old.asset,
         revision: old.revision,

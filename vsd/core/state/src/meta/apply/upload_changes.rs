@@ -62,7 +62,8 @@ impl ApplyContext<'_, '_> {
         rules: &ListingRules,
     ) -> Result<(), ApplyError> {
         let (mut upload, _) = self.require_open_upload(id)?;
-        upload.listing = self.listing_rules_to_store(rules)?;
+        upload.listing =
+            ListingRules { path: upload.listing.path, ..self.listing_rules_to_store(rules)? };
         self.txn.put::<Uploads>(&id, &upload);
         Ok(())
     }

@@ -137,6 +137,7 @@ impl ApplyContext<'_, '_> {
         }
 
         self.change_owner(&mut video, Some(owner))?;
+        self.number_for_new_owner(&mut video)?;
         self.store_video_change(video, EventKind::VideoEdited { video: id })
     }
 
@@ -186,6 +187,12 @@ impl ApplyContext<'_, '_> {
         let Some(trashed) = video.trashed.take() else { return Ok(false) };
         let packs = self.packs_trashed_with(id)?;
 
+        // If it is removed again, its folder is incomplete again.
+        let files = video.facts.kept.iter_mut().flat_map(|kept| &mut kept.files);
+        for version in files.filter_map(|file| file.version.as_mut()) {
+            version.is_gap_accepted &= version.is_removed;
+        }
+
         aging::remove(self.txn, ExpiryKind::Trash, trashed.at, id.0);
         self.store_video_change(video, EventKind::VideoRestored { video: id })?;
         for pack in packs {
@@ -214,7 +221,9 @@ impl ApplyContext<'_, '_> {
     /// Removes a video for good, and its asset with the last of its videos.
     pub(super) fn remove_video(&mut self, video: VideoRecord) -> Result<(), ApplyError> {
         self.hand_over_tracks(video.asset, video.id, None)?;
+        let files = self.view().rows_of(&video)?;
         videos::remove(self.txn, video.id)?;
+        self.count_gaps(&files)?;
         self.purge_packs_of(video.id)?;
         self.note_purge()?;
         self.forget_video(video.id)?;

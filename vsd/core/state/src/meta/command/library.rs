@@ -20,6 +20,7 @@ use vs_library::{
     watching::Languages,
 };
 
+use super::files::FilesCommand;
 use crate::meta::remnants::Remnant;
 use crate::meta::table::{
     accounts::Principals,
@@ -175,6 +176,7 @@ pub enum LibraryCommand {
         asset: AssetId,
         camera: CameraTags,
     },
+    Files(FilesCommand),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

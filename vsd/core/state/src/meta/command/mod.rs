@@ -8,6 +8,7 @@
 pub(crate) mod access;
 pub(crate) mod channel;
 pub(crate) mod events;
+pub(crate) mod files;
 pub mod library;
 pub(crate) mod live;
 pub(crate) mod piece;
@@ -558,6 +559,11 @@ impl Command {
         match self {
             Self::BackupObserve { .. } | Self::BackupDiscard { .. } => true,
             Self::BackupNote(backup) => backup.needs_version_27(),
+            Self::Library(command) => matches!(**command, LibraryCommand::Files(_)),
+            Self::UploadBegin(begin) => {
+                begin.listing.path.is_some()
+                    || begin.facts.kept.as_ref().is_some_and(|kept| kept.is_recorded())
+            }
             Self::Tier(command) => {
                 matches!(&**command, TierCommand::BackupTargetSet { schedule, .. } if schedule.is_remote)
             }
@@ -587,6 +593,12 @@ impl From<RestoreCommand> for Command {
 impl From<LibraryCommand> for Command {
     fn from(command: LibraryCommand) -> Self {
         Self::Library(Box::new(command))
+    }
+}
+
+impl From<files::FilesCommand> for Command {
+    fn from(command: files::FilesCommand) -> Self {
+        LibraryCommand::Files(command).into()
     }
 }
 

@@ -272,6 +272,7 @@ reasons! {
     // videos
     NoVideo { video: VideoId } = NotFound, "video {video} not found";
     VideoExists { video: VideoId } = Conflict, "video {video} already exists";
+    FilesStillNeeded = Conflict, "the files were changed concurrently";
     VideoTrashed = Conflict, "the video is in the trash";
     OtherRevision { revision: u64, expected: u64 } = Conflict,
         "the video was modified concurrently: it is at revision {revision}, not {expected}";
@@ -472,7 +473,7 @@ subjects! {
     MutedAuthors = "muted people";
     Folder = "folder path";
     FolderRules = "folders with viewers";
-    Packs = "packs of files for one video";
+    Packs = "uploads of files for one video";
     Series = "series name";
     PreferredLanguage = "preferred language";
     Accounts = "accounts";

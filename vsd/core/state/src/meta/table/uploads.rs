@@ -134,6 +134,24 @@ pub struct ListingRules {
     /// The new video's `inherited_age`, so that no child sees it first. It is ignored before command version 26.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub inherited_age: Option<u8>,
+    /// How the paths of its files are recorded. It needs command version 27, and is fixed when the upload begins. Without it,
+    /// they wait for [`FilesCommand::Record`](crate::meta::FilesCommand::Record).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub path: Option<PathRule>,
+}
+
+/// What happens if the uploader has other bytes under the path of a new file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PathRule {
+    /// The new file takes the path, and the other becomes an earlier version.
+    Replace,
+    /// The new file is numbered.
+    Beside,
+    /// The new video gets no path until its uploader names it.
+    IfFree,
+    /// A restore decides once it has given the file its owner.
+    Restore,
 }
 
 impl ListingRules {

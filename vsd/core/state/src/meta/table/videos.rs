@@ -10,12 +10,19 @@ use vs_core::{
 };
 use vs_library::{
     folder::{FOLDER_TAG, FolderPath},
-    kept::{Content, KeptFile, PACKS_PER_VIDEO_MAX, Pack, path::KeptPath},
+    kept::{
+        Content, Extent, KeptFile, PACKS_PER_VIDEO_MAX, Pack,
+        tree::{Availability, Holder},
+    },
     marks::{Mark, marks_of_chapters},
     naming::{Naming, StoredNames, VideoFacts},
 };
 
-use super::{accounts::VideoAccess, clock::ClusterTime};
+use super::{
+    accounts::VideoAccess,
+    clock::ClusterTime,
+    files::{self, FileRow},
+};
 use crate::meta::{
     kv::{KvStore, TableError, Txn},
     replay_rules::Rule,
@@ -104,24 +111,29 @@ impl VideoRecord {
     /// Returns the video's file in its present folder. The recording of a stream has none.
     #[must_use]
     pub fn own_file(&self) -> Option<KeptFile> {
-        let name = KeptPath::new(&self.file_name);
-        (!self.is_pack() && !name.as_str().is_empty()).then(|| KeptFile {
-            path: name.under(&self.folder()),
-            modified_ms: self
-                .facts
-                .replaced_ms
-                .or(self.file_modified_ms)
-                .unwrap_or(self.created_ms),
-            content: Content::Whole,
-        })
+        if self.is_pack() {
+            return None;
+        }
+        let modified_ms =
+            self.facts.replaced_ms.or(self.file_modified_ms).unwrap_or(self.created_ms);
+        KeptFile::of_video(&self.folder(), &self.file_name, modified_ms)
     }
 
-    /// Returns its kept files, or else its [own file](Self::own_file).
+    /// Returns its kept files. A video that was stored without any has its [own file](Self::own_file) until that is recorded.
     #[must_use]
     pub fn uploaded_files(&self) -> Vec<KeptFile> {
-        match self.kept_files() {
-            [] => Vec::from_iter(self.own_file()),
-            files => files.to_vec(),
+        match &self.facts.kept {
+            Some(kept) => kept.files.clone(),
+            None => Vec::from_iter(self.own_file()),
+        }
+    }
+
+    /// Whether it has an uploaded file that is not in the [table of files](files) yet.
+    #[must_use]
+    pub fn has_unrecorded_files(&self) -> bool {
+        match &self.facts.kept {
+            Some(kept) => kept.files.iter().any(|file| file.version.is_none()),
+            None => self.own_file().is_some(),
         }
     }
 
@@ -299,7 +311,10 @@ fn name_hash(name: &str) -> Hash {
 
 /// Stores a video in place of what was stored under its id.
 pub(crate) fn put(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableError> {
-    if let Some(old) = txn.load::<Videos>(&video.id)? {
+    let old = txn.load::<Videos>(&video.id)?;
+    update_files(txn, video.id, old.as_ref(), Some(video))?;
+
+    if let Some(old) = old {
         if has_same_index_keys(&old, video) && View::new(txn).follows(Rule::LeanEdits)? {
             txn.put::<Videos>(&video.id, video);
             return Ok(());
@@ -317,6 +332,28 @@ pub(crate) fn put(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableErr
     Ok(())
 }
 
+/// Brings the table of files up to date with a record. `None` stands for a record that does not exist.
+fn update_files(
+    txn: &mut Txn<'_>,
+    id: VideoId,
+    old: Option<&VideoRecord>,
+    new: Option<&VideoRecord>,
+) -> Result<(), TableError> {
+    if let (Some(old), Some(new)) = (old, new)
+        && old.asset == new.asset
+        && old.access.owner == new.access.owner
+        && old.kept_files() == new.kept_files()
+    {
+        return Ok(());
+    }
+
+    let rows_of = |record: Option<&VideoRecord>| {
+        record.map_or(Ok(Vec::new()), |record| View::new(txn).rows_of(record))
+    };
+    let (old, new) = (rows_of(old)?, rows_of(new)?);
+    files::update(txn, id, old, new)
+}
+
 fn has_same_index_keys(old: &VideoRecord, new: &VideoRecord) -> bool {
     old.position() == new.position()
         && old.asset == new.asset
@@ -327,7 +364,9 @@ fn has_same_index_keys(old: &VideoRecord, new: &VideoRecord) -> bool {
 
 /// Removes a video and its entries in the indexes.
 pub(crate) fn remove(txn: &mut Txn<'_>, id: VideoId) -> Result<(), TableError> {
-    txn.load::<Videos>(&id)?.map_or(Ok(()), |video| remove_record(txn, &video))
+    let Some(video) = txn.load::<Videos>(&id)? else { return Ok(()) };
+    update_files(txn, id, Some(&video), None)?;
+    remove_record(txn, &video)
 }
 
 fn remove_record(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableError> {
@@ -396,6 +435,55 @@ impl View<'_> {
     pub fn uploaded_again(&self) -> Read<Option<VideoId>> {
         let Some(id) = load::<UploadedAgain>(self.tables, &())? else { return Ok(None) };
         Ok(self.video(id)?.filter(|video| video.trashed.is_none()).map(|video| video.id))
+    }
+
+    /// Returns the rows that the [table of files](files) has for the record of a video or a pack.
+    pub fn rows_of(&self, holder: &VideoRecord) -> Read<Vec<FileRow>> {
+        let mut rows = Vec::new();
+        if holder.kept_files().iter().all(|file| file.version.is_none()) {
+            return Ok(rows);
+        }
+
+        let original = self.original_of(holder)?;
+        for file in holder.kept_files().iter().filter(|file| file.content != Content::Container) {
+            rows.extend(file.version.map(|version| FileRow {
+                path: file.path.clone(),
+                holder: holder.id,
+                owner: if version.is_unowned { None } else { holder.access.owner },
+                modified_ms: file.modified_ms,
+                extent: file.content.extent_in(original),
+                version,
+            }));
+        }
+        Ok(rows)
+    }
+
+    /// Returns the length and the hash of the file that a holder was uploaded as. A stream has neither, and gets zeros.
+    pub fn original_of(&self, holder: &VideoRecord) -> Read<Extent> {
+        let uploaded = self
+            .asset(holder.asset)?
+            .and_then(|asset| Some(Extent::whole(asset.bytes, asset.sha256?)));
+        Ok(uploaded.unwrap_or(Extent::whole(0, Hash([0; 32]))))
+    }
+
+    /// Returns what the files of a video or a pack have in common.
+    pub fn holder_of(&self, record: &VideoRecord) -> Read<Holder> {
+        let asset = self.asset(record.asset)?;
+        let availability = match asset.filter(|asset| asset.original().is_some()) {
+            _ if record.trashed.is_some() => Availability::Trashed,
+            None => Availability::WithoutOriginal,
+            Some(asset) if asset.damaged => Availability::Damaged,
+            Some(_) => Availability::Stored,
+        };
+
+        Ok(Holder {
+            id: record.id,
+            is_pack: record.is_pack(),
+            owner: record.access.owner.map(|owner| owner.to_string()).unwrap_or_default(),
+            created_ms: record.created_ms,
+            original: self.original_of(record)?,
+            availability,
+        })
     }
 
     /// The packs that belong to a video, including those in the trash.

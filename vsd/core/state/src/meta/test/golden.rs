@@ -468,6 +468,7 @@ fn commands_of_version_27_are_written_as_in_their_fixtures() {
         &super::backup_presence::entries(),
         include_bytes!("../golden/commands-v27-backups.bin"),
     );
+    assert_written_as(&super::files::entries(), include_bytes!("../golden/commands-v27-files.bin"));
 }
 
 #[test]

@@ -130,6 +130,7 @@ pub(super) fn living_room_entries() -> Vec<CommandEntry> {
         VideoChange::Viewers(None),
     ];
     let listing = ListingRules {
+        path: None,
         leaves_trashed: true,
         role: Some(AccountRole::Editor),
         is_restore: true,

@@ -14,6 +14,7 @@ mod daily_views;
 mod derived;
 mod edit_basis;
 mod events;
+mod files;
 mod footage;
 mod golden;
 mod golden_24;

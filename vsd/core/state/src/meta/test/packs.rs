@@ -26,7 +26,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
 }
 
 fn file(path: &str, content: Content) -> KeptFile {
-    KeptFile { path: KeptPath::new(path), modified_ms: 1_000, content }
+    KeptFile::new(KeptPath::new(path), 1_000, content)
 }
 
 fn files_of_pack() -> Vec<KeptFile> {

@@ -1,5 +1,4 @@
-//! Writes the files of a backup into a folder, named by title. It needs no
-//! cluster.
+//! Writes the files of one video of a backup under its title.
 
 use std::{
     fs::File,
@@ -14,10 +13,8 @@ use vs_core::{
 };
 use vs_export::{
     folder::ExportFolder,
-    index::ExportOrigin,
     names::paths_by_title,
     salvage::salvaged_name,
-    tables::{FOLDER_RULES, PLAYLISTS, REMOVED_SOURCES},
     written_files::{
         Content, Destination, TakenPaths, content_of, create_beside, file_error, publish,
     },
@@ -27,27 +24,25 @@ use vs_wire::v1;
 use vsctl_base::context::Context;
 
 use crate::{
-    export::describe::{WrittenVideo, finish},
+    export::describe::WrittenVideo,
     format::{
         contents::{Backup, Record, SalvagedTrack, TrackFile},
         last_run::AccessOutcome,
-        tables::Tables,
     },
     joined::join_tracks_of,
     medium::scratch::Scratch,
-    report::{Outcome, Report, Status},
-    selection::Selection,
+    report::{Outcome, Status},
     verify::check_whole,
 };
 
-struct Extractor<'a> {
-    backup: &'a Backup,
-    to: &'a Path,
-    context: &'a Context,
-    taken: TakenPaths,
-    export: Option<ExportFolder<'a>>,
+pub(super) struct Extractor<'a> {
+    pub(super) backup: &'a Backup,
+    pub(super) to: &'a Path,
+    pub(super) context: &'a Context,
+    pub(super) taken: TakenPaths,
+    pub(super) export: Option<ExportFolder<'a>>,
     /// What was written for the present video.
-    written_bytes: u64,
+    pub(super) written_bytes: u64,
 }
 
 /// Where the bytes of a file come from.
@@ -56,66 +51,9 @@ enum Origin<'a> {
     Local(&'a Path, Content),
 }
 
-/// Extracts the selected videos, with `as_export` as `vsctl export` would. Returns why the backup is not complete, if it is not.
-pub async fn run(
-    backup: &Backup,
-    selection: &Selection,
-    to: &Path,
-    as_export: bool,
-    report: &mut Report<'_>,
-    context: &Context,
-) -> Result<Option<Failure>, Failure> {
-    let selected = selection.of(backup)?;
-    let records = selected.records(context)?;
-
-    report.note_packs(&records);
-    let export = as_export.then(|| open_export(backup, &records, to, context)).transpose()?;
-    let mut extractor =
-        Extractor { backup, to, context, export, taken: TakenPaths::default(), written_bytes: 0 };
-    for record in records {
-        match Box::pin(extractor.extract(&record)).await {
-            Err(failure) if failure.code == ErrorCode::NoSpace => {
-                let what = format!("not enough space in {}", to.display());
-                let hint = "free some space, then run the same command again";
-                return Err(Failure::new(failure.code, what).hint(hint));
-            }
-            Err(failure) if backup.medium.is_outage(&failure) => {
-                return Err(failure.because("run the same command to resume"));
-            }
-            outcome => report.add(record.id, &record.title, outcome),
-        }
-    }
-
-    if selection.videos.is_empty() {
-        report.add_unreadable(&backup.unreadable);
-    }
-    if let Some(export) = extractor.export {
-        let tables = Tables::read(backup);
-        let playlists = tables.require(PLAYLISTS)?.values()?;
-        finish(export, playlists, tables.require(REMOVED_SOURCES)?.values()?, report, context)?;
-    }
-    Ok(selected.incompleteness(context))
-}
-
-/// Opens `to` as an export of the backup's library, with the viewers that the backup has.
-fn open_export<'a>(
-    backup: &Backup,
-    records: &[Record],
-    to: &'a Path,
-    context: &'a Context,
-) -> Result<ExportFolder<'a>, Failure> {
-    let folders = Tables::read(backup).require(FOLDER_RULES)?.values()?;
-    let origin =
-        ExportOrigin { cluster: backup.header.cluster.clone(), account: None, is_given_up: false };
-
-    let mut export = ExportFolder::open(to, origin, &folders, context)?;
-    export.update_viewers(records.iter().map(|record| (record.id, record.viewers.as_ref())))?;
-    Ok(export)
-}
-
 impl Extractor<'_> {
     /// Writes every file of a video that can be read. Fails afterwards if one cannot.
-    async fn extract(&mut self, record: &Record) -> Result<Outcome, Failure> {
+    pub(super) async fn extract(&mut self, record: &Record) -> Result<Outcome, Failure> {
         self.written_bytes = 0;
         let mut failure = self.extract_salvaged(record).await.err();
         let media = self.extract_media(record).await;
