@@ -111,6 +111,10 @@ async function changeSeveral(page, node) {
 
   await page.goto(`${node.url}/?q=green`);
   await withAll(page, 'Trash');
+  // The videos were moved, but the uploaded folder still has their files.
+  await inspect(page, 'Move to the trash?');
+  await page.getByText(/“pond”: .*Garden/).waitFor();
+  await press(page, 'Move to the trash');
   await inspect(page, 'Trash');
   await page.getByText('Videos stay here for 7 days').waitFor();
   await press(page, 'Empty the trash');

@@ -199,7 +199,7 @@ fn a_restore_keeps_the_paths_of_each_account_and_a_purge_needs_no_quota() {
     must(old.admin(), "user set ben --quota 1KiB");
     must(&ben, "rm Work/old.txt");
     must(&ben, "purge --yes Work/old.txt");
-    assert_eq!(paths(&ben, &[]), ["Work/a.mp4", "Work/notes.txt"]);
+    assert_eq!(paths(&ben, &[]), ["Work/a (2).mp4", "Work/a.mp4", "Work/notes.txt"]);
 
     let backup = old.admin().home().join("backup").display().to_string();
     must(old.admin(), &format!("backup create {backup}"));

@@ -412,7 +412,7 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
     must(tools, &format!("purge --yes {}", other.id));
     assert_ne!(vsctl(tools, "backup create b --prune --yes").code, 0);
     assert!(record_of(tools, &other).exists(), "a run with a failure prunes nothing");
-    vsctl(tools, "backup verify b").fails(8, "VS-E0801").says(&["3 ok", "could not copy 1 video"]);
+    vsctl(tools, "backup verify b").fails(8, "VS-E0801").says(&["2 ok", "could not copy 1 video"]);
     tools.shell("rmdir b/*.part").ok();
     must(tools, "backup create b");
 

@@ -88,7 +88,7 @@ pub(crate) struct LsArgs {
     #[arg(long, conflicts_with = "watch")]
     pub(super) posters: bool,
     /// For admins: list what this account sees
-    #[arg(long = "as", value_name = "NAME", conflicts_with = "list")]
+    #[arg(long = "as", value_name = "NAME", conflicts_with = "list", hide_short_help = true)]
     as_account: Option<String>,
     #[command(flatten)]
     pub(super) file_list: FileListArgs,

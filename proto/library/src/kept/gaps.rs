@@ -57,7 +57,7 @@ impl Gaps {
     pub fn hint(self, folder: &FolderPath) -> String {
         let folder = shell_quote(&folder.to_string());
         let accept = format!(
-            "to accept the folder as it is now, also after uploading purged files again: `vsctl verify --folder {folder} --accept-gaps`"
+            "to accept the folder, also after uploading purged files again: `vsctl verify --folder {folder} --accept-gaps`"
         );
         if self.trashed == 0 {
             return accept;

@@ -66,6 +66,7 @@ pub(super) fn fill(library: &Library) {
         must(admin, line);
     }
 
+    fill_files(library.admin());
     fill_albums_and_phones(library);
 
     // A backup leaves out the trash, which has the replaced file.
@@ -107,6 +108,20 @@ fn upload_videos(admin: &Tools) {
         must(admin, &format!("rename @last {title}"));
     }
     let _replacement = numbered(Clip::Tiny, 4, admin.home());
+}
+
+fn fill_files(admin: &Tools) {
+    for draft in ["first", "second"] {
+        admin
+            .shell(&format!(
+                "mkdir -p work && echo {draft} >work/edit.txt && echo old >work/old.txt"
+            ))
+            .ok();
+        must(admin, "upload -r work --all-files --folder Drafts");
+    }
+    must(admin, "rm Drafts/old.txt");
+    must(admin, "verify --folder Drafts --accept-gaps");
+    must(admin, "folder rename Drafts Work");
 }
 
 fn fill_albums_and_phones(library: &Library) {

@@ -127,6 +127,7 @@ const NOT_SAVED: &[&[&str]] = &[
         "Tokens.revoked_ms",
         "Tokens.wrong_pins_until_ms",
         "Videos.access.is_confined",
+        "Videos.facts.kept.files.version.awaits_owner",
     ],
     // A backup leaves out the trash and deleted messages.
     &["Chats.deleted", "Videos.trashed"],
@@ -157,6 +158,8 @@ const NOT_COMPARED: &[&[&str]] = &[
     &["PurgedSources", "Playlists.source", "Videos.facts.chapters", "Videos.facts.renamed_to"],
     // A restore also counts the files in the trash as purged, which `cards::histories` checks.
     &["Gaps"],
+    // These need files from before command version 27, and from before the first account.
+    &["Videos.facts.kept.origin", "Videos.facts.kept.files.version.is_unowned"],
     // These need a live stream.
     &["Channels.last_recording", "Videos.facts.peak_viewers"],
     // These need single sign-on, a certificate, and a rule by an uploader.
