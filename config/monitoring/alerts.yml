@@ -143,7 +143,7 @@ groups:
           summary: "Events were deleted before a sink had delivered them."
           runbook: "Have its consumer read the library again, and raise events.keep or events.max."
       - alert: VsdVideosAtRisk
-        expr: max by (job) (vsd_cluster_videos_at_risk) > 0
+        expr: max by (job) (vsd_cluster_videos_at_risk) > 0 or max by (job) (vsd_cluster_files_at_risk) > 0
         for: 30m
         labels: {severity: page}
         annotations:

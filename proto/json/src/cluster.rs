@@ -75,16 +75,27 @@ pub fn disk_survival(copies: u64) -> &'static str {
     }
 }
 
+/// Returns a count such as `12 videos and 40 other files`, or `None` if both are 0.
+#[must_use]
+pub fn videos_and_files(videos: u64, files: u64) -> Option<String> {
+    match (videos, files) {
+        (0, 0) => None,
+        (_, 0) => Some(counted(videos, "video")),
+        (0, _) => Some(counted(files, "file")),
+        _ => Some(format!("{} and {}", counted(videos, "video"), counted(files, "other file"))),
+    }
+}
+
 /// Says how many more storage nodes may fail before a video is lost.
 #[must_use]
-pub fn survival(survivable_losses: u64, videos_at_risk: u64) -> String {
+pub fn survival(survivable_losses: u64, at_risk: Option<String>) -> String {
     let survival = match survivable_losses {
         0 => "no redundancy: a node failure can lose videos".to_owned(),
         losses => format!("tolerates the loss of any {}", counted(losses, "node")),
     };
-    match videos_at_risk {
-        0 => survival,
-        videos => format!("{survival} · {videos} at risk"),
+    match at_risk {
+        None => survival,
+        Some(at_risk) => format!("{survival} · {at_risk} at risk"),
     }
 }
 
@@ -175,6 +186,7 @@ row! {
         /// How many more storage nodes every video survives.
         survivable_losses: Option<u32> = status.survivable_losses,
         videos_at_risk: u64 = status.videos_at_risk,
+        files_at_risk: u64 = status.files_at_risk,
         last_pass_at: Option<Timestamp> = timestamp(status.last_pass_at_ms),
         #[serde(flatten)]
         work: CurrentWork = current_work!(status),

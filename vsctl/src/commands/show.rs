@@ -329,7 +329,7 @@ fn redundancy_lines(redundancy: &Value, disk_copies: Option<u64>) -> Vec<String>
         && let Some(losses) = redundancy["survivable_losses"].as_u64()
     {
         let survival = disk_copies
-            .map_or_else(|| survival(losses, 0), |copies| disk_survival(copies).to_owned());
+            .map_or_else(|| survival(losses, None), |copies| disk_survival(copies).to_owned());
         lines.push(format!("              {survival}"));
     }
     if redundancy["note"].is_string() {

@@ -101,6 +101,7 @@ row! {
         /// How many more storage nodes every video survives.
         survivable_losses: Option<u32> = status.survivable_losses,
         videos_at_risk: u64 = status.videos_at_risk,
+        files_at_risk: u64 = status.files_at_risk,
         /// The second copies of mirrors, which `chunk_bytes` leaves out.
         mirror_bytes: u64 = sum(status, mirror_bytes),
         disk_survival: Option<String> = non_empty(&status.disk_survival),
@@ -165,13 +166,17 @@ fn tier_line(tier: &Value, style: &Style) -> String {
 
 /// The loss of which disks or of how many nodes the videos survive, if the row says so.
 pub(super) fn survival_line(row: &Value) -> Option<String> {
+    let at_risk = vs_json::cluster::videos_and_files(
+        number(row, "videos_at_risk"),
+        number(row, "files_at_risk"),
+    );
     if let Some(sentence) = row["disk_survival"].as_str()
-        && number(row, "videos_at_risk") == 0
+        && at_risk.is_none()
     {
         return Some(format!("safety    {}", sanitize(sentence)));
     }
     let losses = row["survivable_losses"].as_u64()?;
-    Some(format!("safety    {}", survival(losses, number(row, "videos_at_risk"))))
+    Some(format!("safety    {}", survival(losses, at_risk)))
 }
 
 /// The text of a [`SpaceRow`] for people.

@@ -148,7 +148,7 @@ j8   repair  done                  –           –      –  3m ago  n3 is dow
                     rate_max_bytes_per_s eta_ms waiting";
         let repair = format!(
             "state leader chunks_healthy chunks_degraded chunks_missing survivable_losses videos_at_risk \
-             last_pass_at {work}"
+             files_at_risk last_pass_at {work}"
         );
         assert_keys(&REPAIR, &RepairRow::new(&v1::RepairStatusResponse::default()), &repair);
         let rebalance = format!("state leader epoch oldest_epoch assets_behind {work}");

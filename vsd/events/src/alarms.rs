@@ -6,6 +6,7 @@
 use std::{collections::BTreeSet, time::Duration};
 
 use vs_core::{error::Failure, id::NodeId, state::NodeState, text::counted};
+use vs_json::cluster::videos_and_files;
 use vs_wire::v1;
 use vsd_base::boxed;
 use vsd_cluster::repair::executor::RepairerHandle;
@@ -106,8 +107,8 @@ fn observe_chunks(status: &RepairStatus) -> Vec<Observation> {
         (chunks > 0).then(|| format!("{} {what}", counted(chunks, "chunk")))
     };
     let mut observed = vec![(Alarm::ChunksMissing, cause(status.chunks_missing, "cannot be read"))];
-    let at_risk = (status.margin.at_risk > 0)
-        .then(|| format!("{} with too few replicas", counted(status.margin.at_risk, "video")));
+    let at_risk = videos_and_files(status.margin.at_risk, status.margin.files_at_risk)
+        .map(|at_risk| format!("{at_risk} with too few replicas"));
     let degraded = cause(status.chunks_degraded, "with too few replicas").or(at_risk);
 
     // A chunk that loses its last replica no longer counts as degraded, which is no repair.

@@ -8786,6 +8786,9 @@ pub struct StatusResponse {
     /// Videos that survive fewer than their scheme promises. Those that share their bytes count once.
     #[prost(uint64, tag = "16")]
     pub videos_at_risk: u64,
+    /// The same for the uploaded files that are no videos.
+    #[prost(uint64, tag = "21")]
+    pub files_at_risk: u64,
     /// A sentence that says which disk failures the library survives. Set only if it has one storage node.
     #[prost(string, tag = "17")]
     pub disk_survival: ::prost::alloc::string::String,
@@ -9358,6 +9361,8 @@ pub struct RepairStatusResponse {
     pub survivable_losses: ::core::option::Option<u32>,
     #[prost(uint64, tag = "17")]
     pub videos_at_risk: u64,
+    #[prost(uint64, tag = "19")]
+    pub files_at_risk: u64,
     /// Some of those, whose chosen scheme needs more nodes than the layout has.
     #[prost(uint64, repeated, tag = "18")]
     pub assets_short_of_nodes: ::prost::alloc::vec::Vec<u64>,

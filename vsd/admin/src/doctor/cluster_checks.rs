@@ -178,7 +178,7 @@ fn data(health: &Health) -> [Check; 11] {
     };
 
     let losses = health.status.survivable_losses;
-    let survival = losses.map(|losses| vs_json::cluster::survival(losses.into(), 0));
+    let survival = losses.map(|losses| vs_json::cluster::survival(losses.into(), None));
 
     let is_filling = health.disk_left.is_some_and(|left| left < DAY * DISK_DAYS_WARN);
     let left = health

@@ -221,11 +221,7 @@ impl Health {
                 let about = "Storage nodes that can fail without data loss.";
                 to.total("cluster_survivable_losses", about, losses.into());
             }
-            to.total(
-                "cluster_videos_at_risk",
-                "Videos with less redundancy than their scheme requires.",
-                repair.videos_at_risk,
-            );
+            add_at_risk(repair, to);
             let paused = [("repair", repair.status()), ("rebalance", rebalance.status())]
                 .map(|(name, status)| (name, u64::from(status == WorkStatus::Paused)));
             to.by("work", "cluster_paused", "1 while paused by an operator.", paused);
@@ -244,5 +240,18 @@ fn disk_metrics(nodes: &[v1::NodeInfo], to: &mut Metrics) {
         "cluster_scattered_videos",
         "Single-copy videos that span multiple disks.",
         reports().map(|disks| disks.scattered_videos).sum(),
+    );
+}
+
+fn add_at_risk(repair: &v1::RepairStatusResponse, to: &mut Metrics) {
+    to.total(
+        "cluster_videos_at_risk",
+        "Videos with less redundancy than their scheme requires.",
+        repair.videos_at_risk,
+    );
+    to.total(
+        "cluster_files_at_risk",
+        "Other files with less redundancy than their scheme requires.",
+        repair.files_at_risk,
     );
 }

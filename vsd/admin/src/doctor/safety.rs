@@ -5,6 +5,7 @@ use std::{cmp::Reverse, collections::HashMap, fmt, time::Duration};
 
 use vs_client::cli::flags::is_loopback;
 use vs_core::{text::counted, unit::ago_in_words};
+use vs_json::cluster::videos_and_files;
 use vs_wire::{WorkStatus, v1};
 use vsd_base::http::request::name_of;
 use vsd_core_catalog::videos::Catalog;
@@ -30,6 +31,7 @@ enum Copies {
     /// Some videos survive fewer losses than their redundancy schemes promise.
     AtRisk {
         videos: u64,
+        files: u64,
     },
     /// No leader answers.
     Unknown,
@@ -87,8 +89,9 @@ fn copies_of(health: &Health, catalog: &Catalog) -> Copies {
 
     let nodes = &health.status.nodes;
     let machines = nodes_by_machine(nodes);
-    if let videos @ 1.. = health.status.videos_at_risk {
-        return Copies::AtRisk { videos };
+    let (videos, files) = (health.status.videos_at_risk, health.status.files_at_risk);
+    if videos + files > 0 {
+        return Copies::AtRisk { videos, files };
     }
     if let Some(
         survival @ (DiskSurvival::AnyDisk
@@ -154,8 +157,12 @@ impl fmt::Display for Safety {
             Copies::Damaged { videos } => {
                 write!(to, "Parts of {} are lost", counted(videos, "video"))
             }
-            Copies::AtRisk { videos } => {
-                write!(to, "Copies of {} are missing", counted(videos, "video"))
+            Copies::AtRisk { videos, files } => {
+                write!(
+                    to,
+                    "Copies of {} are missing",
+                    videos_and_files(videos, files).unwrap_or_default()
+                )
             }
             Copies::Unknown => {
                 write!(to, "Too few machines are reachable to tell if your videos are safe")

@@ -118,6 +118,7 @@ impl AdminService {
             problems.extend(survival::problem(repair, width, &view, &visibility)?);
             status.survivable_losses = survival::survivable_losses(repair, &catalog);
             status.videos_at_risk = repair.videos_at_risk;
+            status.files_at_risk = repair.files_at_risk;
         }
         let disk_left = room::time_left(&catalog, view.cluster_time()?, &status.nodes);
         if may_count_all {

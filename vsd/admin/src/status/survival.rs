@@ -4,6 +4,7 @@
 //! result to `doctor`, `df`, `/healthz`, the status page and the metrics.
 
 use vs_core::{id::AssetId, limit::PAGE_ITEMS_MAX, text::counted};
+use vs_json::cluster::videos_and_files;
 use vs_wire::v1;
 use vsd_core_catalog::videos::Catalog;
 use vsd_core_state::{
@@ -34,9 +35,9 @@ pub(crate) fn problem(
     view: &View<'_>,
     visibility: &Visibility,
 ) -> Result<Option<Problem>, TableError> {
-    if repair.videos_at_risk == 0 {
+    let Some(at_risk) = videos_and_files(repair.videos_at_risk, repair.files_at_risk) else {
         return Ok(None);
-    }
+    };
     let Some(losses) = repair.survivable_losses else {
         return Ok(None);
     };
@@ -44,10 +45,7 @@ pub(crate) fn problem(
         0 => "one more failure".to_owned(),
         losses => format!("{} more failures", losses + 1),
     };
-    let what = format!(
-        "{} below the target redundancy, and {next_loss} can lose a video",
-        counted(repair.videos_at_risk, "video")
-    );
+    let what = format!("{at_risk} below the target redundancy, and {next_loss} can lose a video");
 
     let mut ids = Vec::new();
     for asset in &repair.assets_short_of_nodes {

@@ -166,6 +166,7 @@ impl RepairService {
             chunks_missing: status.chunks_missing,
             survivable_losses: status.margin.survivable_losses.and_then(|it| it.try_into().ok()),
             videos_at_risk: status.margin.at_risk,
+            files_at_risk: status.margin.files_at_risk,
             assets_short_of_nodes: status.margin.short_of_nodes.iter().map(|id| id.0).collect(),
             last_pass_at_ms: status.last_pass_at_ms,
             chunks_total: repair.chunks_total,

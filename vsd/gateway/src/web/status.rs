@@ -117,8 +117,9 @@ fn usage_tile(status: &v1::StatusResponse) -> Html {
 
 fn survival_tile(status: &v1::StatusResponse) -> Html {
     let Some(losses) = status.survivable_losses else { return html! {} };
+    let at_risk = vs_json::cluster::videos_and_files(status.videos_at_risk, status.files_at_risk);
     if let Some(copies) = vs_wire::disk_copies(&status.nodes).map(u64::from)
-        && status.videos_at_risk == 0
+        && at_risk.is_none()
     {
         return tile(
             "Redundancy",
@@ -127,9 +128,9 @@ fn survival_tile(status: &v1::StatusResponse) -> Html {
         );
     }
 
-    let note = match status.videos_at_risk {
-        0 => "can fail without losing a video".to_owned(),
-        videos => format!("can fail; {} at risk", counted(videos, "video")),
+    let note = match at_risk {
+        None => "can fail without losing a video".to_owned(),
+        Some(at_risk) => format!("can fail; {at_risk} at risk"),
     };
     tile("Redundancy", &counted(losses, "node"), &note)
 }

@@ -14,8 +14,10 @@ const NAMED_MAX: usize = 20;
 pub struct Margin {
     /// The losses that the video which is worst off survives. `None` if there is no video.
     pub survivable_losses: Option<usize>,
-    /// The assets that survive fewer losses than their scheme promises.
+    /// The assets of videos that survive fewer losses than their scheme promises.
     pub at_risk: u64,
+    /// The other uploaded files that do.
+    pub files_at_risk: u64,
     /// Some of those, whose chosen erasure coding needs more nodes than the layout has. Only an
     /// operator can help them.
     pub short_of_nodes: Vec<AssetId>,
@@ -44,6 +46,7 @@ impl Margin {
         self.survivable_losses =
             self.survivable_losses.into_iter().chain(other.survivable_losses).min();
         self.at_risk += other.at_risk;
+        self.files_at_risk += other.files_at_risk;
 
         let room = NAMED_MAX.saturating_sub(self.short_of_nodes.len());
         self.short_of_nodes.extend(other.short_of_nodes.iter().take(room));
@@ -72,7 +75,11 @@ impl Margin {
         if is_worst {
             self.survivable_losses = Some(losses);
         }
-        self.at_risk += u64::from(is_at_risk);
+        if is_at_risk && asset.options.is_pack {
+            self.files_at_risk += videos.first().map_or(0, |pack| pack.kept_files().len() as u64);
+        } else if is_at_risk {
+            self.at_risk += 1;
+        }
 
         let is_chosen = asset.has_chosen_stripes();
         let cannot_recover =
