@@ -35,6 +35,7 @@ use vs_core::{
     hash::Hasher,
     id::AssetId,
     sync::{lock, write_lock},
+    version::PREVIOUS_VERSION,
 };
 use vsd_base::opaque_debug;
 use vsd_core_catalog::videos::Catalog;
@@ -252,12 +253,21 @@ impl Generation {
         }
 
         if let Some(last) = entries.last() {
+            let may_go_back = View::new(&txn).upgrade()?.version == PREVIOUS_VERSION;
             let mut writes = txn.into_writes();
             if let Some(wall_ms) = entries.iter().rev().find_map(wall_ms) {
                 writes.insert(LAST_WALL_MS.to_vec(), Some(wall_ms.to_be_bytes().to_vec()));
             }
+            // After a downgrade, the previous release would take this key for a difference between the replicas.
             let mut landmarks = lock(&self.landmarks);
-            if landmarks::extend(&mut landmarks, self.applied()?, entries.iter().map(Into::into)) {
+            let keeps_landmarks = !may_go_back || !landmarks.is_empty();
+            if keeps_landmarks
+                && landmarks::extend(
+                    &mut landmarks,
+                    self.applied()?,
+                    entries.iter().map(Into::into),
+                )
+            {
                 writes.insert(LANDMARKS.to_vec(), Some(codec::encode(&*landmarks)));
             }
             drop(landmarks);
