@@ -254,9 +254,6 @@ fn an_uploaded_folder_keeps_its_paths_through_the_upgrade() {
 
     switch(&mut cluster, 1, &program::path("vsd"));
     await_versions(tools, NEW, &[NEW, NEW]);
-    poll_slowly("the migration", || {
-        (vsctl(tools, "rm --dry-run Work/a.xml").code == 0).then_some(())
-    });
     download("after");
     tools.shell("diff -r before after").ok();
 

@@ -27,6 +27,7 @@ use vsd_core_state::{
 };
 
 use crate::{
+    upload::migration::record_stored_files,
     upload::{packs::find_for_files, request_size::check_file_count},
     videos::{file_reader::FileReader, files::is_returnable, service::Library},
 };
@@ -48,7 +49,7 @@ impl Library {
         names: Vec<v1::VideoName>,
     ) -> Result<v1::NameFilesResponse, Failure> {
         check_file_count(names.len())?;
-        self.record_stored_files().await?;
+        record_stored_files(&self.meta).await?;
         let state = self.meta.read().await?;
         let view = state.view();
         let visibility = Visibility::new(&view, &call.caller)?;

@@ -25,6 +25,7 @@ use vsd_core_state::meta::{
 use super::names::{find_file, versions_in};
 use crate::{
     clip::service::Clipper,
+    upload::migration::record_stored_files,
     upload::request_size::check_file_count,
     videos::{
         file_reader::FileReader,
@@ -72,7 +73,7 @@ impl Library {
         };
         self.meta.read().await?;
         if !request.dry_run {
-            self.record_stored_files().await?;
+            record_stored_files(&self.meta).await?;
         }
 
         let mut plan = ChangePlan::default();
@@ -109,7 +110,7 @@ impl Library {
         call: &Call,
         files: &[v1::StoredFile],
     ) -> Result<(), Failure> {
-        self.record_stored_files().await?;
+        record_stored_files(&self.meta).await?;
         let state = self.meta.read().await?;
 
         let mut ids = Vec::new();

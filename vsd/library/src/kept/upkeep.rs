@@ -2,25 +2,22 @@
 
 use std::time::Duration;
 
-use tokio::task::block_in_place;
 use vs_core::error::Failure;
-use vs_library::folder::FolderPath;
 use vsd_base::{boxed, call::Call};
 use vsd_core_state::{
     access::caller::Caller,
     meta::{
-        FilesCommand, View,
+        View,
         table::{ClusterTime, Role, SettingName},
     },
 };
 use vsd_meta::service::cluster_view::ids_with_role;
 
 use crate::{
-    clip::service::Clipper,
-    videos::{file_renames::in_steps, service::Library},
+    clip::service::Clipper, upload::migration::record_stored_files, videos::service::Library,
 };
 
-/// How often a node asks whether the migration can begin. Uploads that come before it may take the paths of older files.
+/// How often a node asks whether the migration can begin.
 const MIGRATION_POLL: Duration = Duration::from_secs(1);
 
 /// Runs for ever.
@@ -38,7 +35,7 @@ pub async fn keep_files_in_order(library: Library, clipper: &Clipper) {
 
         // Uploads that began before the version rose are listed later, so this is repeated.
         let recorded =
-            if meta.leader_term().is_some() { library.record_stored_files().await } else { Ok(()) };
+            if meta.leader_term().is_some() { record_stored_files(meta).await } else { Ok(()) };
         is_migrated = meta.catalog().await.is_ok_and(|(_, catalog)| !catalog.kept.has_unrecorded());
         if let Err(failure) = recorded {
             tracing::debug!(%failure, "cannot record the paths of stored files yet; will retry");
@@ -49,41 +46,6 @@ pub async fn keep_files_in_order(library: Library, clipper: &Clipper) {
 }
 
 impl Library {
-    /// Records the files that were stored before command version 27, under the paths that they are served at. Does nothing
-    /// before the cluster has that version.
-    #[boxed]
-    pub(crate) async fn record_stored_files(&self) -> Result<(), Failure> {
-        let (state, catalog) = self.meta.catalog().await?;
-        if !catalog.kept.has_unrecorded() || !state.view().records_files()? {
-            return Ok(());
-        }
-        let top = FolderPath::default();
-        let mut ids =
-            Vec::from_iter(catalog.kept.unrecorded_within(&top).flat_map(|(_, holders)| holders));
-        drop(catalog);
-        ids.sort();
-        ids.dedup();
-
-        // Files that share a path were numbered by age, and those in the trash were not counted.
-        let mut holders = Vec::new();
-        block_in_place(|| {
-            for record in ids.into_iter().filter_map(|id| state.view().video(id).transpose()) {
-                let record = record?;
-                let rank = (record.trashed.is_some(), record.created_ms, record.id);
-                holders.push((rank, record.kept_files().len()));
-            }
-            Ok::<_, Failure>(())
-        })?;
-        drop(state);
-        holders.sort();
-
-        let steps = in_steps(holders.into_iter().map(|((.., id), files)| (id, files)));
-        for holders in steps {
-            self.meta.change_as_node(FilesCommand::Record { holders }).await?;
-        }
-        Ok(())
-    }
-
     /// Purges the files that have been in the trash for as long as videos stay there. That takes an uploader, so the first
     /// one that is up does it.
     async fn purge_expired_files(&self, clipper: &Clipper) -> Result<(), Failure> {

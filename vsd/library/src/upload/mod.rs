@@ -24,6 +24,7 @@ mod head_start;
 pub(crate) mod host;
 mod known;
 pub(crate) mod listing;
+pub(crate) mod migration;
 pub(crate) mod packs;
 mod paths;
 pub(crate) mod request_size;

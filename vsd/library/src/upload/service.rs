@@ -34,6 +34,7 @@ use super::{
     begin::{
         access_of, begin_command, check_can_begin, check_can_begin_in_advance, invalid, upload_id,
     },
+    migration::record_stored_files,
     packs::check_videos_of_pack,
     paths::restrict_paths,
     sessions::Uploader,
@@ -83,6 +84,10 @@ impl Uploader {
         let is_in_advance = request.in_advance;
         let is_only_if_known = request.only_if_known;
         let mut begin = begin_command(self, &call.caller, request, access)?;
+        if begin.listing.path.is_some() {
+            // Otherwise the upload could take the path of a file that the migration has yet to record.
+            record_stored_files(self.meta()).await?;
+        }
         if is_only_if_known {
             self.check_is_known(&begin).await?;
         }

@@ -22,11 +22,7 @@ use vsd_core_state::{
 };
 
 use super::{file_reader::FileReader, service::Library};
-
-/// One command changes holders until they have so many files together.
-const STEP_FILES: usize = 2_000;
-/// Each holder counts as at least so many files, since its record is rewritten too.
-const HOLDER_WEIGHT_MIN: usize = 8;
+use crate::upload::migration::in_steps;
 
 /// What a rename does to the tree of uploaded files.
 #[derive(Debug, Default)]
@@ -153,22 +149,4 @@ impl Library {
         }
         Ok(())
     }
-}
-
-/// Splits holders, each with the number of its files, into the lists of commands that each do a bounded amount of work.
-pub(crate) fn in_steps(holders: impl Iterator<Item = (VideoId, usize)>) -> Vec<Vec<VideoId>> {
-    let mut steps = Vec::new();
-    let mut step = Vec::new();
-    let mut weight = 0;
-    for (holder, files) in holders {
-        step.push(holder);
-        weight += files.max(HOLDER_WEIGHT_MIN);
-        if weight >= STEP_FILES {
-            steps.push(std::mem::take(&mut step));
-            weight = 0;
-        }
-    }
-
-    steps.extend(Some(step).filter(|step| !step.is_empty()));
-    steps
 }

@@ -28,6 +28,7 @@ use super::{
 use crate::{
     ages::{AgeCause, update_ages_or_warn},
     seen_by::names_of,
+    upload::migration::record_stored_files,
 };
 
 /// The most videos, and the most uploads, that one command moves.
@@ -121,7 +122,7 @@ impl Library {
         }
         check_not_nested(&from, &to)?;
         if !request.dry_run {
-            self.record_stored_files().await?;
+            record_stored_files(&self.meta).await?;
         }
 
         let (state, catalog) = self.meta.catalog().await?;
